@@ -134,6 +134,28 @@ final class EdgeStack implements AutoCloseable {
                         d.retainedBytes())));
     }
 
+    /** Limits of an edge that waits so long for Kafka, and keeps next to nothing of QoS 0 meanwhile. */
+    static EdgeConfig.Limits waitingForKafka(Duration publishTimeout) {
+        EdgeConfig.Limits d = EdgeConfig.Limits.DEFAULT;
+        return new EdgeConfig.Limits(
+                publishTimeout,
+                d.subscribeTimeout(),
+                d.retry(),
+                // so that nothing but a test's packets finds out that Kafka is down
+                Duration.ofMinutes(5),
+                d.compare(),
+                d.window(),
+                d.queue(),
+                d.pendingBytes(),
+                d.stagedBytes(),
+                200,
+                d.maxPayloadBytes(),
+                4 << 20,
+                d.receiveMaximum(),
+                d.plainQueue(),
+                d.retainedBytes());
+    }
+
     Client client(Edge edge, String id) {
         Client client = new Client(edge, id);
         client.mqtt.connect();

@@ -40,25 +40,8 @@ class KafkaDownIT {
     void shouldNeverAcknowledgeWhatKafkaDoesNotHave() {
         TestKafka kafka = TestKafka.start();
         try (EdgeStack stack = new EdgeStack(KafkaConnection.to(kafka.bootstrapServers()))) {
-            EdgeConfig.Limits d = EdgeConfig.Limits.DEFAULT;
             Edge edge = stack.edge("e", b -> b.carry(CarriedTopics.of(List.of("plain/carried")))
-                    .limits(new EdgeConfig.Limits(
-                            Duration.ofSeconds(3),
-                            d.subscribeTimeout(),
-                            d.retry(),
-                            // so that nothing but this test's packets finds out that Kafka is down
-                            Duration.ofMinutes(5),
-                            d.compare(),
-                            d.window(),
-                            d.queue(),
-                            d.pendingBytes(),
-                            d.stagedBytes(),
-                            200,
-                            d.maxPayloadBytes(),
-                            4 << 20,
-                            d.receiveMaximum(),
-                            d.plainQueue(),
-                            d.retainedBytes())));
+                    .limits(EdgeStack.waitingForKafka(Duration.ofSeconds(3))));
             Client client = stack.client(edge, "c");
             List<Client> carried = List.of(stack.client(edge, "qos 1"), stack.client(edge, "qos 2"));
             client.publish("t", MqttQos.AT_LEAST_ONCE, "in time", "entity", "x");

@@ -18,6 +18,8 @@ import com.hivemq.extension.sdk.api.interceptor.connect.ConnectInboundIntercepto
 import com.hivemq.extension.sdk.api.interceptor.connect.parameter.ConnectInboundInput;
 import com.hivemq.extension.sdk.api.interceptor.connect.parameter.ConnectInboundOutput;
 import com.hivemq.extension.sdk.api.packets.connect.ConnackReasonCode;
+import com.hivemq.extension.sdk.api.packets.disconnect.DisconnectPacket;
+import com.hivemq.extension.sdk.api.packets.disconnect.DisconnectReasonCode;
 import com.hivemq.extension.sdk.api.packets.general.DisconnectedReasonCode;
 import io.hereabouts.bridge.access.Access;
 import java.net.InetAddress;
@@ -244,6 +246,25 @@ final class ConnectGate
     @Override
     public void onAuthenticationSuccessful(AuthenticationSuccessfulInput input) {}
 
+    /** The client has sent a DISCONNECT, which counts whatever ends its connection. May be told more than once. */
+    void goodbye(Connection connection, DisconnectPacket said) {
+        said.getSessionExpiryInterval().ifPresent(connection::lasts);
+        if (said.getReasonCode() == DisconnectReasonCode.NORMAL_DISCONNECTION) {
+            bridge.loop().execute(() -> settleWill(connection, true));
+        }
+    }
+
+    private void settleWill(Connection connection, boolean properly) {
+        bridge.clients()
+                .wills()
+                .disconnected(
+                        connection.client,
+                        connection.number,
+                        properly,
+                        connection.lastsSeconds(),
+                        bridge.clock().millis());
+    }
+
     @Override
     public void onClientInitiatedDisconnect(ClientInitiatedDisconnectInput input) {
         ended(
@@ -271,14 +292,7 @@ final class ConnectGate
             heldPubrecs.forget(connection.client);
         }
         bridge.loop().execute(() -> {
-            bridge.clients()
-                    .wills()
-                    .disconnected(
-                            connection.client,
-                            connection.number,
-                            properly || connection.hasGivenUpWill(),
-                            connection.lastsSeconds(),
-                            bridge.clock().millis());
+            settleWill(connection, properly || connection.hasGivenUpWill());
             bridge.clients()
                     .claims()
                     .disconnected(

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.hivemq;
 
 import com.hivemq.extension.sdk.api.client.ClientContext;
 import com.hivemq.extension.sdk.api.client.parameter.ConnectionInformation;
+import com.hivemq.extension.sdk.api.packets.disconnect.DisconnectPacket;
 import com.hivemq.extension.sdk.api.services.Services;
 import java.time.Clock;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,7 +96,7 @@ final class Gates {
                 Optional<IntConsumer> forget =
                         pipelines.map(all -> packetId -> all.forget(in.getConnectionInformation(), packetId));
                 open(broker, heldPubrecs, forget, connection, context);
-                deliver(connection, in.getConnectionInformation(), context);
+                follow(connection, in.getConnectionInformation(), context, said -> connects.goodbye(connection, said));
             }
         });
         return broker;
@@ -123,8 +125,6 @@ final class Gates {
             ClientContext context) {
         Permissions permissions = new Permissions(context.getDefaultPermissions());
         connection.permissions(permissions);
-        context.addDisconnectInboundInterceptor(
-                (in, out) -> in.getDisconnectPacket().getSessionExpiryInterval().ifPresent(connection::lasts));
         PublishGate publishes = new PublishGate(bridge, broker, connection, permissions, heldPubrecs, forget);
         context.addPublishInboundInterceptor(publishes);
         context.addPubackOutboundInterceptor(publishes);
@@ -139,12 +139,18 @@ final class Gates {
         context.addUnsubackOutboundInterceptor(unsubscribes);
     }
 
-    /** Handles deliveries in HiveMQ's own pipeline, or by interceptors if that is switched off or not possible. */
-    private void deliver(Connection connection, ConnectionInformation information, ClientContext context) {
+    /** Follows deliveries and the DISCONNECT in HiveMQ's own pipeline, or by interceptors where that is not to be had. */
+    private void follow(
+            Connection connection,
+            ConnectionInformation information,
+            ClientContext context,
+            Consumer<DisconnectPacket> goodbye) {
+        // in any case: it keeps a DISCONNECT from overtaking what the client has sent before
+        context.addDisconnectInboundInterceptor((in, out) -> goodbye.accept(in.getDisconnectPacket()));
         DeliveryGate deliveries = new DeliveryGate(bridge, connection);
         if (pipelines.isPresent()) {
             try {
-                pipelines.get().add(information, deliveries);
+                pipelines.get().add(information, deliveries, goodbye);
                 return;
             } catch (ReflectiveOperationException | RuntimeException e) {
                 LOG.warn("HiveMQ's pipeline of {} is not as those of 2025.5: {}", connection.client, e.toString());

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.hivemq;
 
 import com.hivemq.bootstrap.netty.ChannelHandlerNames;
 import com.hivemq.extension.sdk.api.client.parameter.ConnectionInformation;
+import com.hivemq.extension.sdk.api.packets.disconnect.DisconnectPacket;
 import com.hivemq.extensions.client.parameter.ConnectionAttributeStoreImpl;
 import com.hivemq.mqtt.message.pubcomp.PUBCOMP;
 import com.hivemq.mqtt.message.pubrel.PUBREL;
@@ -11,6 +12,7 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.lang.reflect.Field;
 import java.util.NoSuchElementException;
+import java.util.function.Consumer;
 
 /**
  * Adds handlers to the pipelines of HiveMQ's connections, which its SDK does not offer. An outgoing interceptor of the
@@ -34,6 +36,7 @@ final class Pipelines {
      */
     static Pipelines open() throws ReflectiveOperationException {
         DeliveryHandler.rehearse();
+        GoodbyeHandler.rehearse();
         if (new PUBREL(1).getPacketIdentifier() != new PUBCOMP(1).getPacketIdentifier()) {
             throw new IllegalStateException("a PUBREL has another packet id than its PUBCOMP");
         }
@@ -44,11 +47,13 @@ final class Pipelines {
 
     /**
      * Puts a handler between HiveMQ's interceptors and its handling of QoS, so that other extensions' interceptors see
-     * what clients see, and one where HiveMQ tells of messages that have expired.
+     * what clients see; one where HiveMQ tells of messages that have expired; and one ahead of the interceptors.
      *
+     * @param goodbye is told the client's DISCONNECT as soon as it is read
      * @throws ReflectiveOperationException if this is another HiveMQ; so does RuntimeException
      */
-    void add(ConnectionInformation connection, DeliveryHandler.Reports reports) throws ReflectiveOperationException {
+    void add(ConnectionInformation connection, DeliveryHandler.Reports reports, Consumer<DisconnectPacket> goodbye)
+            throws ReflectiveOperationException {
         Channel of = of(connection);
         try {
             of.pipeline()
@@ -59,7 +64,9 @@ final class Pipelines {
                     .addAfter(
                             ChannelHandlerNames.MESSAGE_EXPIRY_HANDLER,
                             "hereabouts-expired",
-                            new ExpiredHandler(reports));
+                            new ExpiredHandler(reports))
+                    .addBefore(
+                            ChannelHandlerNames.INTERCEPTOR_HANDLER, "hereabouts-goodbye", new GoodbyeHandler(goodbye));
         } catch (NoSuchElementException e) {
             // a connection that has ended has no handlers any more
             if (of.isOpen()) {
