@@ -15,11 +15,11 @@ import java.util.Set;
  *   <li>a file without such a prefix owns the entities that have only categories which it gave to some entity.
  * </ul>
  *
- * <p>A bad feature is not missing: its entity stays as it was. Holds the ids, about 100 bytes each. For one thread.
+ * <p>A bad feature is not missing: its entity stays as it was. Takes 16 to 32 bytes for each id. For one thread.
  */
 public final class Coverage {
 
-    private final Set<String> ids = new HashSet<>();
+    private final SeenIds ids = new SeenIds();
     private final Set<String> prefixes = new HashSet<>();
     private final Set<Category> categories = new HashSet<>();
     private long withoutId;

@@ -27,28 +27,36 @@ final class SeenIds {
 
     /** False if the id was there before. */
     boolean add(String id) {
-        long hash = ByteBuffer.wrap(sha256.digest(id.getBytes(StandardCharsets.UTF_8)))
-                .getLong();
-        if (!put(hash == 0 ? 1 : hash)) {
+        long hash = hash(id);
+        int at = placeOf(hash);
+        if (places[at] != 0) {
             return false;
         }
+        places[at] = hash;
         if (++size > places.length / 2) {
             grow();
         }
         return true;
     }
 
-    private boolean put(long hash) {
+    boolean contains(String id) {
+        return places[placeOf(hash(id))] != 0;
+    }
+
+    private long hash(String id) {
+        long hash = ByteBuffer.wrap(sha256.digest(id.getBytes(StandardCharsets.UTF_8)))
+                .getLong();
+        return hash == 0 ? 1 : hash;
+    }
+
+    /** Where it is, or the empty place where it would be. */
+    private int placeOf(long hash) {
         int mask = places.length - 1;
         int at = (int) hash & mask;
-        while (places[at] != 0) {
-            if (places[at] == hash) {
-                return false;
-            }
+        while (places[at] != 0 && places[at] != hash) {
             at = (at + 1) & mask;
         }
-        places[at] = hash;
-        return true;
+        return at;
     }
 
     private void grow() {
@@ -56,7 +64,7 @@ final class SeenIds {
         places = new long[2 * before.length];
         for (long hash : before) {
             if (hash != 0) {
-                put(hash);
+                places[placeOf(hash)] = hash;
             }
         }
     }
