@@ -1,6 +1,8 @@
 package io.hereabouts.model.neighborhood;
 
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -18,5 +20,16 @@ public record Stage(
         references = List.copyOf(references);
         from = List.copyOf(from);
         categories = List.copyOf(categories);
+    }
+
+    /** The entities among its own references, in their order. */
+    public List<EntityId> named() {
+        List<EntityId> named = new ArrayList<>();
+        for (Reference reference : references) {
+            if (reference instanceof Reference.ToEntity entity) {
+                named.add(entity.id());
+            }
+        }
+        return named;
     }
 }

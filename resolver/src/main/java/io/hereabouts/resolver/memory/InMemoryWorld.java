@@ -3,13 +3,10 @@ package io.hereabouts.resolver.memory;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.model.neighborhood.Reference;
-import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.resolver.world.ChangeSet;
-import io.hereabouts.resolver.world.Footprint;
-import io.hereabouts.resolver.world.Locality;
+import io.hereabouts.resolver.world.Deadline;
 import io.hereabouts.resolver.world.MissingEntities;
-import io.hereabouts.resolver.world.PreparedReference;
+import io.hereabouts.resolver.world.NeighborhoodSearch;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.UnknownReferences;
@@ -18,19 +15,12 @@ import io.hereabouts.resolver.world.WorldChange;
 import io.hereabouts.resolver.world.WorldModel;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.locationtech.jts.geom.Envelope;
-import org.locationtech.jts.geom.Geometry;
-import org.locationtech.jts.io.ParseException;
-import org.locationtech.jts.io.WKTReader;
 
 /**
  * A world in memory. It is never unavailable, but forgets everything when the process ends, so whoever feeds it has to
@@ -57,73 +47,7 @@ public final class InMemoryWorld implements WorldModel {
     @Override
     public Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown)
             throws UnresolvableException {
-        Snapshot world = newest;
-        Deadline deadline = new Deadline(limits, nanoTime);
-        List<List<PhysicalEntity>> found = new ArrayList<>();
-        List<List<EntityId>> ids = new ArrayList<>();
-        Set<EntityId> missing = new HashSet<>();
-        List<Footprint.Reach> reaches = new ArrayList<>();
-        for (int i = 0; i < descriptor.stages().size(); i++) {
-            Stage stage = descriptor.stages().get(i);
-            Set<PhysicalEntity> references = referenceEntities(world, stage, found, missing);
-            if (unknown == UnknownReferences.REFUSE && !missing.isEmpty()) {
-                throw UnresolvableException.unknownReference(
-                        i, missing.iterator().next());
-            }
-            List<PreparedReference> prepared = new ArrayList<>();
-            references.forEach(r -> prepared.add(new PreparedReference(r.geometry())));
-            inlineGeometries(stage).forEach(g -> prepared.add(new PreparedReference(g)));
-            List<PhysicalEntity> entities =
-                    new StageSearch(stage, world.selectedBy(stage.categories()), prepared, references, deadline).find();
-            found.add(entities);
-            ids.add(entities.stream().map(PhysicalEntity::id).sorted().toList());
-            reaches.add(reach(stage, prepared));
-        }
-        Footprint footprint = new Footprint(Footprint.named(descriptor), reaches);
-        Resolution resolution = Resolution.of(world.version(), ids, descriptor.select(), missing, footprint);
-        if (resolution.selected().size() > limits.maxEntities()) {
-            throw UnresolvableException.tooManyEntities(resolution.selected().size(), limits);
-        }
-        return resolution;
-    }
-
-    private static Footprint.Reach reach(Stage stage, List<PreparedReference> references) {
-        Locality locality = Locality.of(stage.where());
-        List<Envelope> near = locality.bounded()
-                ? references.stream().flatMap(r -> r.near(locality).stream()).toList()
-                : List.of();
-        return Footprint.Reach.of(stage, references.size(), near);
-    }
-
-    private static Set<PhysicalEntity> referenceEntities(
-            Snapshot world, Stage stage, List<List<PhysicalEntity>> earlier, Set<EntityId> missing) {
-        Set<PhysicalEntity> references = Collections.newSetFromMap(new IdentityHashMap<>());
-        for (Reference reference : stage.references()) {
-            if (reference instanceof Reference.ToEntity named) {
-                PhysicalEntity entity = world.entity(named.id());
-                if (entity == null) {
-                    missing.add(named.id());
-                } else {
-                    references.add(entity);
-                }
-            }
-        }
-        stage.from().forEach(i -> references.addAll(earlier.get(i)));
-        return references;
-    }
-
-    private static List<Geometry> inlineGeometries(Stage stage) {
-        List<Geometry> geometries = new ArrayList<>();
-        for (Reference reference : stage.references()) {
-            if (reference instanceof Reference.ToGeometry inline) {
-                try {
-                    geometries.add(new WKTReader().read(inline.wkt()));
-                } catch (ParseException e) {
-                    throw new IllegalArgumentException("descriptor was not checked: " + inline.wkt(), e);
-                }
-            }
-        }
-        return geometries;
+        return new NeighborhoodSearch(descriptor, unknown, limits, new Deadline(limits, nanoTime)).in(newest);
     }
 
     @Override

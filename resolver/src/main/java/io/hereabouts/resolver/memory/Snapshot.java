@@ -3,7 +3,10 @@ package io.hereabouts.resolver.memory;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,15 +15,18 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
 
 /**
  * One version of the world. A change copies the map of ids and shares all else that it does not touch: O(n) in the
  * number of entities, a millisecond for 10⁵. Immutable and thread-safe.
  */
-final class Snapshot {
+final class Snapshot implements WorldView<RuntimeException> {
 
     static final Snapshot EMPTY = new Snapshot(0, Map.of(), new TreeMap<>());
 
@@ -69,7 +75,40 @@ final class Snapshot {
         }
     }
 
-    long version() {
+    @Override
+    public void named(Stage stage, Sink each) throws UnresolvableException {
+        handOver(stage.named().stream().map(byId::get).filter(Objects::nonNull).toList(), each);
+    }
+
+    @Override
+    public void near(Stage stage, List<Envelope> boxes, Sink each) throws UnresolvableException {
+        for (CategoryIndex index : selectedBy(stage.categories())) {
+            for (Envelope box : boxes) {
+                handOver(index.near(box), each);
+            }
+        }
+    }
+
+    @Override
+    public void all(List<Category> categories, Sink each) throws UnresolvableException {
+        for (CategoryIndex index : selectedBy(categories)) {
+            handOver(index.entities(), each);
+        }
+    }
+
+    @Override
+    public void ids(List<Category> categories, Consumer<EntityId> each) {
+        selectedBy(categories).forEach(index -> index.entities().forEach(entity -> each.accept(entity.id())));
+    }
+
+    private static void handOver(List<PhysicalEntity> entities, Sink each) throws UnresolvableException {
+        for (PhysicalEntity entity : entities) {
+            each.accept(entity.id(), entity.geometry());
+        }
+    }
+
+    @Override
+    public long version() {
         return version;
     }
 
@@ -83,7 +122,7 @@ final class Snapshot {
     }
 
     /** The indexes of all categories that one of these selects, each once. */
-    List<CategoryIndex> selectedBy(List<Category> categories) {
+    private List<CategoryIndex> selectedBy(List<Category> categories) {
         Map<Category, CategoryIndex> selected = new HashMap<>();
         for (Category category : categories) {
             for (Map.Entry<Category, CategoryIndex> entry :

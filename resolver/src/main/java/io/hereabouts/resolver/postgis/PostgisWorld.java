@@ -5,7 +5,9 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.Deadline;
 import io.hereabouts.resolver.world.MissingEntities;
+import io.hereabouts.resolver.world.NeighborhoodSearch;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.UnknownReferences;
@@ -69,9 +71,11 @@ public final class PostgisWorld implements WorldModel {
     @Override
     public Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown)
             throws UnresolvableException, WorldUnavailableException {
-        DescriptorQuery query = new DescriptorQuery(descriptor, unknown, limits);
+        Deadline deadline = new Deadline(limits, System::nanoTime);
+        NeighborhoodSearch search = new NeighborhoodSearch(descriptor, unknown, limits, deadline);
         try {
-            return transactions.readOnce(query::run);
+            return transactions.readOnce(
+                    connection -> PostgisView.resolve(search, connection, deadline, PostgisView.MOST_ROWS));
         } catch (StatementTimeoutException e) {
             throw UnresolvableException.tooSlow(limits);
         }
@@ -178,7 +182,7 @@ public final class PostgisWorld implements WorldModel {
     static PhysicalEntity entity(ResultSet row) throws SQLException {
         return new PhysicalEntity(
                 EntityId.of(row.getString(1)),
-                OpenPairs.geometry(row.getBytes(3)),
+                Wkb.read(row.getBytes(3)),
                 categories(row.getArray(2)),
                 JsonProperties.read(row.getString(4)));
     }

@@ -64,7 +64,7 @@ final class Transactions implements AutoCloseable {
         config.setConnectionTimeout(target.connectTimeout().toMillis());
         config.setValidationTimeout(Math.min(1000, target.connectTimeout().toMillis()));
         config.setAutoCommit(false);
-        // nearly all transactions need this, and setting it for each would cost a round trip
+        // all transactions that read need this, and setting it for each would cost a round trip
         config.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
         config.setIsolateInternalQueries(true);
         config.setPoolName("hereabouts-world");
@@ -113,8 +113,8 @@ final class Transactions implements AutoCloseable {
     }
 
     /**
-     * Reads by a single statement, which is a snapshot by itself and spares the round trip that ends a transaction.
-     * Work that needs more statements begins a transaction by {@link Connection#setAutoCommit}.
+     * Reads without a transaction, which spares the round trip that ends one. Work may begin one by
+     * {@link Connection#setAutoCommit}.
      */
     <T> T readOnce(Work<T> work) throws WorldUnavailableException, UnresolvableException, StatementTimeoutException {
         return run(work, Mode.READ_ONCE);

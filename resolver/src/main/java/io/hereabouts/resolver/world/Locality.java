@@ -32,6 +32,12 @@ public record Locality(boolean bounded, double metres, boolean elsewhere) {
         return new Locality(ranges.canBeFalse() < NOWHERE, ranges.canBeFalse(), true);
     }
 
+    /** Whether the condition is false for every candidate that reaches out of the reference's bounding box. */
+    public static boolean isInsideOnly(Condition condition) {
+        return condition instanceof Condition.Related related
+                && (related.relation() == Relation.WITHIN || related.relation() == Relation.COVERED_BY);
+    }
+
     /** If bounded: boxes that hold every candidate for which the condition is not {@link #elsewhere()}. */
     public List<Envelope> near(Envelope reference) {
         return NearBoxes.around(reference, metres);

@@ -1,7 +1,10 @@
 package io.hereabouts.resolver.world;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.index.hprtree.HilbertEncoder;
 
 /**
  * Boxes in lon/lat that together hold every point within some metres of a box. They may be too large, but never too
@@ -19,6 +22,8 @@ final class NearBoxes {
     private static final double NEAR_POLE = 89.9;
     /** Far above the rounding of coordinates, far below a millimetre. */
     private static final double SLACK = 1e-10;
+
+    private static final int HILBERT_LEVEL = 12;
 
     private NearBoxes() {}
 
@@ -48,5 +53,58 @@ final class NearBoxes {
             return List.of(new Envelope(west, 180, south, north), new Envelope(-180, east - 360, south, north));
         }
         return List.of(new Envelope(west, east, south, north));
+    }
+
+    /** Fewer boxes that cover these, with at most twice the sum of their areas: so that an index is not asked for a place many times. */
+    static List<Envelope> merged(List<Envelope> boxes) {
+        if (boxes.size() <= 1) {
+            return boxes;
+        }
+        List<Envelope> merged = new ArrayList<>();
+        merge(alongHilbertCurve(boxes), merged);
+        return merged;
+    }
+
+    private static void merge(List<Envelope> boxes, List<Envelope> merged) {
+        Envelope extent = extent(boxes);
+        if (extent.getArea()
+                <= 2 * boxes.stream().mapToDouble(Envelope::getArea).sum()) {
+            merged.add(extent);
+        } else {
+            merge(boxes.subList(0, boxes.size() / 2), merged);
+            merge(boxes.subList(boxes.size() / 2, boxes.size()), merged);
+        }
+    }
+
+    /** At most so many boxes that cover these, however large that makes them. */
+    static List<Envelope> atMost(int count, List<Envelope> boxes) {
+        if (boxes.size() <= count) {
+            return boxes;
+        }
+        List<Envelope> sorted = alongHilbertCurve(boxes);
+        int run = (sorted.size() + count - 1) / count;
+        List<Envelope> joined = new ArrayList<>();
+        for (int i = 0; i < sorted.size(); i += run) {
+            joined.add(extent(sorted.subList(i, Math.min(sorted.size(), i + run))));
+        }
+        return joined;
+    }
+
+    /** The distinct ones, in an order in which those that follow each other are near each other. */
+    private static List<Envelope> alongHilbertCurve(List<Envelope> boxes) {
+        record Placed(Envelope box, int position) {}
+        HilbertEncoder hilbert = new HilbertEncoder(HILBERT_LEVEL, extent(boxes));
+        return boxes.stream()
+                .distinct()
+                .map(box -> new Placed(box, hilbert.encode(box)))
+                .sorted(Comparator.comparingInt(Placed::position))
+                .map(Placed::box)
+                .toList();
+    }
+
+    private static Envelope extent(List<Envelope> boxes) {
+        Envelope extent = new Envelope();
+        boxes.forEach(extent::expandToInclude);
+        return extent;
     }
 }

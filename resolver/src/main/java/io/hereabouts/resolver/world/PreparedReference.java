@@ -2,15 +2,11 @@ package io.hereabouts.resolver.world;
 
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Relation;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
-import org.locationtech.jts.geom.GeometryCollection;
+import org.locationtech.jts.geom.Location;
 import org.locationtech.jts.geom.Polygonal;
-import org.locationtech.jts.geom.prep.PreparedGeometry;
-import org.locationtech.jts.geom.prep.PreparedGeometryFactory;
 import org.locationtech.jts.operation.relateng.RelateNG;
 import org.locationtech.jts.operation.relateng.RelatePredicate;
 import org.locationtech.jts.operation.relateng.TopologyPredicate;
@@ -19,22 +15,22 @@ import org.locationtech.jts.operation.relateng.TopologyPredicate;
  * One reference, made ready to be compared with many candidates. Relations read <em>candidate RELATION reference</em>;
  * topology is planar in lon/lat, metres are geodesic. Not thread-safe.
  */
-public final class PreparedReference {
+final class PreparedReference {
 
     /** Relations that a candidate has to an area if it is in its interior, all of it. */
     private static final Set<Relation> HOLD_INSIDE = Set.of(Relation.INTERSECTS, Relation.WITHIN, Relation.COVERED_BY);
 
     private final Geometry geometry;
     private @Nullable RelateNG topology;
-    private @Nullable PreparedGeometry area;
+    private @Nullable Outline outline;
     private @Nullable GeodesicProximity proximity;
 
-    public PreparedReference(Geometry geometry) {
+    PreparedReference(Geometry geometry) {
         this.geometry = geometry;
     }
 
     /** True if the condition holds for this candidate and the reference. */
-    public boolean satisfies(Geometry candidate, Condition condition) {
+    boolean satisfies(Geometry candidate, Condition condition) {
         return condition.accept(new Condition.Visitor<>() {
             @Override
             public Boolean related(Condition.Related related) {
@@ -68,11 +64,6 @@ public final class PreparedReference {
         });
     }
 
-    /** As {@link Locality#near}. */
-    public List<Envelope> near(Locality locality) {
-        return locality.near(geometry.getEnvelopeInternal());
-    }
-
     private boolean isRelated(Geometry candidate, Condition.Related related) {
         return switch (related.relation()) {
             case RELATE ->
@@ -84,23 +75,16 @@ public final class PreparedReference {
     }
 
     private boolean isRelated(Geometry candidate, Relation relation) {
-        return isInside(candidate)
-                ? HOLD_INSIDE.contains(relation)
-                : topology().evaluate(candidate, predicate(relation));
-    }
-
-    /**
-     * Whether the reference is an area and the candidate lies in its interior without meeting its boundary. That is found
-     * out sooner than a relation, and decides them all; it is so for most candidates of a large area.
-     */
-    private boolean isInside(Geometry candidate) {
-        if (!(geometry instanceof Polygonal) || candidate.getClass() == GeometryCollection.class) {
-            return false;
+        if (geometry instanceof Polygonal) {
+            int location = outline().locate(candidate);
+            if (location == Location.INTERIOR) {
+                return HOLD_INSIDE.contains(relation);
+            }
+            if (location == Location.EXTERIOR) {
+                return relation == Relation.DISJOINT;
+            }
         }
-        if (area == null) {
-            area = PreparedGeometryFactory.prepare(geometry);
-        }
-        return area.containsProperly(candidate);
+        return topology().evaluate(candidate, predicate(relation));
     }
 
     /** What JTS is asked from the reference's side, so relations that are not symmetric are turned round. */
@@ -128,6 +112,13 @@ public final class PreparedReference {
             }
         }
         return out.toString();
+    }
+
+    private Outline outline() {
+        if (outline == null) {
+            outline = new Outline(geometry);
+        }
+        return outline;
     }
 
     private RelateNG topology() {

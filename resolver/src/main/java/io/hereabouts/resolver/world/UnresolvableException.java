@@ -14,7 +14,7 @@ public final class UnresolvableException extends Exception {
     public enum Reason {
         /** A reference names an entity that the world does not have. */
         UNKNOWN_REFERENCE,
-        /** The neighborhood has more entities than allowed. */
+        /** The neighborhood has more entities than allowed, or more references. */
         TOO_MANY_ENTITIES,
         /** The resolution took longer than allowed. */
         TOO_SLOW
@@ -41,6 +41,14 @@ public final class UnresolvableException extends Exception {
                 Reason.TOO_MANY_ENTITIES,
                 "$",
                 "neighborhood has " + entities + " entities, the limit is " + limits.maxEntities());
+    }
+
+    /** With what this stage names or has found, the entities that are references take more memory than allowed. */
+    static UnresolvableException tooManyReferences(int stage, int references) {
+        return new UnresolvableException(
+                Reason.TOO_MANY_ENTITIES,
+                "$.stages[" + stage + "]",
+                "the geometries of " + references + " references take too much memory, expected fewer or simpler ones");
     }
 
     /** The resolution took longer than {@code limits} allow. */

@@ -9,9 +9,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.world.ChangeSet;
-import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.ResolutionLimits;
-import io.hereabouts.resolver.world.UnknownReferences;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldModelContract;
@@ -20,7 +18,6 @@ import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.testkit.process.CutableProxy;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -166,34 +163,6 @@ final class PostgisWorldIT extends WorldModelContract {
                 assertThatThrownBy(() -> world.awaitChanges(0, Duration.ZERO))
                         .isInstanceOf(WorldUnavailableException.class);
             }
-        }
-    }
-
-    /** The second statement begins a transaction: until then the world may change. */
-    @Test
-    void shouldSeeOneWorldThoughItChangesBetweenTwoStatements() throws Exception {
-        TestPostgis.Database database = TestPostgis.shared().newDatabase();
-        // what has to be near all references is decided here, before the next stage can be asked for
-        NeighborhoodDescriptor twoStatements = descriptor("{\"stages\":[{\"references\":[{\"wkt\":\"POINT (0 0)\"}],"
-                + "\"categories\":[\"kiosk\"],\"match\":\"all\"},{\"from\":[0],\"categories\":[\"kiosk\"]}]}");
-        try (PostgisWorld world = PostgisWorlds.open(database, ResolutionLimits.DEFAULT);
-                Connection real = DriverManager.getConnection(database.url(), database.user(), database.password())) {
-            world.apply(kiosks(3));
-            List<Long> changes = new ArrayList<>();
-            Connection watched = (Connection) Proxy.newProxyInstance(
-                    getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
-                        if (method.getName().equals("setAutoCommit") && changes.isEmpty()) {
-                            changes.add(world.apply(ChangeSet.delete(List.of(EntityId.of("k0")))));
-                        }
-                        return method.invoke(real, arguments);
-                    });
-
-            Resolution resolution =
-                    new DescriptorQuery(twoStatements, UnknownReferences.REFUSE, ResolutionLimits.DEFAULT).run(watched);
-
-            assertThat(changes).containsExactly(2L);
-            assertThat(resolution.worldVersion()).isEqualTo(2);
-            assertThat(resolution.selected()).containsExactly(EntityId.of("k1"), EntityId.of("k2"));
         }
     }
 

@@ -1,0 +1,94 @@
+package io.hereabouts.resolver.world;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.Reference;
+import io.hereabouts.model.neighborhood.Stage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.io.ParseException;
+import org.locationtech.jts.io.WKTReader;
+
+/**
+ * Resolves a descriptor, stage by stage. This is the one place where its meaning is decided, for every kind of world:
+ * worlds differ only in how they {@linkplain WorldView propose candidates}. For one thread.
+ */
+public final class NeighborhoodSearch {
+
+    private final NeighborhoodDescriptor descriptor;
+    private final UnknownReferences onUnknown;
+    private final ResolutionLimits limits;
+    private final Deadline deadline;
+
+    public NeighborhoodSearch(
+            NeighborhoodDescriptor descriptor,
+            UnknownReferences onUnknown,
+            ResolutionLimits limits,
+            Deadline deadline) {
+        this.descriptor = descriptor;
+        this.onUnknown = onUnknown;
+        this.limits = limits;
+        this.deadline = deadline;
+    }
+
+    /**
+     * What the descriptor means in this world. May be asked again, in the time that is left.
+     *
+     * @throws UnresolvableException if a reference is unknown and to be refused, or a limit is exceeded
+     */
+    public <X extends Exception> Resolution in(WorldView<X> world) throws X, UnresolvableException {
+        HeldGeometries held = new HeldGeometries();
+        List<List<EntityId>> found = new ArrayList<>();
+        List<Footprint.Reach> reaches = new ArrayList<>();
+        Set<EntityId> unknown = new HashSet<>();
+        for (Stage stage : descriptor.stages()) {
+            int index = found.size();
+            WorldView.Sink hold = (id, geometry) -> held.add(index, id, geometry);
+            world.named(stage, hold);
+            Set<EntityId> references = new HashSet<>();
+            for (EntityId id : stage.named()) {
+                if (held.has(id)) {
+                    references.add(id);
+                } else if (onUnknown == UnknownReferences.REFUSE) {
+                    throw UnresolvableException.unknownReference(index, id);
+                } else {
+                    unknown.add(id);
+                }
+            }
+            stage.from().forEach(earlier -> references.addAll(found.get(earlier)));
+            List<Geometry> geometries = inlineGeometries(stage);
+            references.forEach(id -> geometries.add(held.of(id)));
+
+            StageSearch search = new StageSearch(stage, geometries, references, deadline);
+            found.add(isReferredTo(index) ? search.find(world, hold) : search.findIds(world));
+            reaches.add(search.reach());
+        }
+        Footprint footprint = new Footprint(Footprint.named(descriptor), reaches);
+        Resolution resolution = Resolution.of(world.version(), found, descriptor.select(), unknown, footprint);
+        if (resolution.selected().size() > limits.maxEntities()) {
+            throw UnresolvableException.tooManyEntities(resolution.selected().size(), limits);
+        }
+        return resolution;
+    }
+
+    private boolean isReferredTo(int stage) {
+        return descriptor.stages().stream().anyMatch(later -> later.from().contains(stage));
+    }
+
+    private static List<Geometry> inlineGeometries(Stage stage) {
+        List<Geometry> geometries = new ArrayList<>();
+        for (Reference reference : stage.references()) {
+            if (reference instanceof Reference.ToGeometry inline) {
+                try {
+                    geometries.add(new WKTReader().read(inline.wkt()));
+                } catch (ParseException e) {
+                    throw new IllegalArgumentException("descriptor was not checked: " + inline.wkt(), e);
+                }
+            }
+        }
+        return geometries;
+    }
+}
