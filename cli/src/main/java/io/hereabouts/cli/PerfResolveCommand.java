@@ -35,6 +35,13 @@ final class PerfResolveCommand implements Callable<Integer> {
             description = "sizes of the world; default ${DEFAULT-VALUE}")
     private List<Integer> entities = List.of();
 
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            defaultValue = "30",
+            description = "of each world before anything is measured; default ${DEFAULT-VALUE}")
+    private int warmUp;
+
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "3", description = "default ${DEFAULT-VALUE}")
     private int rounds;
 
@@ -54,7 +61,7 @@ final class PerfResolveCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         ResolveParameters parameters =
-                PerfOutput.checked(() -> new ResolveParameters(output.seed, entities, rounds, queries, data));
+                PerfOutput.checked(() -> new ResolveParameters(output.seed, entities, warmUp, rounds, queries, data));
         PostgisServer postgis = server.choice();
         return PerfCommand.report(() -> ResolveBenchmark.run(parameters, postgis, output.progress()), output);
     }

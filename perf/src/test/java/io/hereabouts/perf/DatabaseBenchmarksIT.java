@@ -30,13 +30,13 @@ class DatabaseBenchmarksIT {
         PostgisServer server = PostgisServer.of(null);
 
         Result result = ResolveBenchmark.run(
-                new ResolveParameters(SEED, List.of(2_000), 2, 8, null), server, System.out::println);
+                new ResolveParameters(SEED, List.of(2_000), 0, 2, 8, null), server, System.out::println);
 
         Balance.assertBalanced(result);
-        // six small cases of eight questions, seven large ones of two; a warm-up and two rounds
+        // six small cases of eight questions, seven large ones of two; two rounds, and a warm-up of four turns
         assertThat(result.books())
-                .contains(new BookEntry("2,000: answers of PostGIS as in memory", 3 * 62, 3 * 62))
-                .contains(new BookEntry("2,000: answers of SQL as in memory", 3 * 62, 3 * 62));
+                .contains(new BookEntry("2,000: answers of PostGIS as in memory", 2 * 62 + 4 * 13, 2 * 62 + 4 * 13))
+                .contains(new BookEntry("2,000: answers of SQL as in memory", 2 * 62 + 4 * 13, 2 * 62 + 4 * 13));
         assertThat(result.figures()).hasSize(13 * 6);
         assertThat(result.targets()).hasSize(13 + 9);
     }
@@ -91,7 +91,7 @@ class DatabaseBenchmarksIT {
 
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> ResolveBenchmark.run(
-                        new ResolveParameters(SEED, List.of(2_000), 1, 1, null), PostgisServer.of(url), line -> {}))
+                        new ResolveParameters(SEED, List.of(2_000), 0, 1, 1, null), PostgisServer.of(url), line -> {}))
                 .isInstanceOf(InterruptedException.class);
         assertThat(database.sql(databases)).isBlank();
     }

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
@@ -28,6 +29,7 @@ public final class ResolveBenchmark {
     private static final int MEMORY = 0;
     private static final int POSTGIS = 1;
     private static final int SQL = 2;
+    private static final int WARM_UP_TURNS = 4;
 
     private final ResolveParameters parameters;
     private final Progress progress;
@@ -71,22 +73,21 @@ public final class ResolveBenchmark {
         List<Contender> contenders = List.of(worlds.memory(), worlds.postgis(), worlds.sql());
         Question.Source questions = new Question.Source(parameters.seed(), entities);
         Map<ResolveCase, List<ResolveRound>> counted = new LinkedHashMap<>();
-        List<ResolveRound> all = new ArrayList<>();
-        for (int r = 0; r <= parameters.rounds(); r++) {
-            progress.line(size + ": " + (r == 0 ? "warm-up" : "round " + r + " of " + parameters.rounds()));
+        progress.line(size + ": warm-up");
+        List<ResolveRound> all = new ArrayList<>(List.of(warmUp(contenders, entities)));
+        for (int r = 1; r <= parameters.rounds(); r++) {
+            progress.line(size + ": round " + r + " of " + parameters.rounds());
             for (ResolveCase shape : ResolveCases.ALL) {
                 ResolveRound round = new ResolveRound(contenders);
                 for (int q = 0; q < parameters.queries(shape); q++) {
                     Interrupts.check();
                     round.ask(questions.next(shape));
                 }
-                round.differences().forEach(progress::line);
                 all.add(round);
-                if (r > 0) {
-                    counted.computeIfAbsent(shape, x -> new ArrayList<>()).add(round);
-                }
+                counted.computeIfAbsent(shape, x -> new ArrayList<>()).add(round);
             }
         }
+        all.forEach(round -> round.differences().forEach(progress::line));
         counted.forEach((shape, rounds) -> report(size, shape, rounds));
         for (int i : new int[] {POSTGIS, SQL}) {
             int contender = i;
@@ -97,6 +98,22 @@ public final class ResolveBenchmark {
                             .mapToLong(round -> round.equalAnswers(contender))
                             .sum());
         }
+    }
+
+    /** Gives each case the same time, in turns, so that the short ones come often enough to be compiled. */
+    private ResolveRound warmUp(List<Contender> contenders, List<PhysicalEntity> entities)
+            throws SQLException, WorldUnavailableException, UnresolvableException, InterruptedException {
+        Question.Source questions = new Question.Source(~parameters.seed(), entities);
+        ResolveRound round = new ResolveRound(contenders);
+        int turns = WARM_UP_TURNS * ResolveCases.ALL.size();
+        for (int turn = 0; turn < turns; turn++) {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(parameters.warmUp()) / turns;
+            do {
+                Interrupts.check();
+                round.ask(questions.next(ResolveCases.ALL.get(turn % ResolveCases.ALL.size())));
+            } while (System.nanoTime() - end < 0);
+        }
+        return round;
     }
 
     private void report(String size, ResolveCase shape, List<ResolveRound> rounds) {

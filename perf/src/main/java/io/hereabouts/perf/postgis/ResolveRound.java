@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
-/** One case asked of all contenders: each question of one after the other, each time another one first. For one thread. */
+/**
+ * One case asked of all contenders: each question of one after the other. Of any two, each comes first equally often,
+ * since the second finds in the database's buffers what the first has read. For one thread.
+ */
 final class ResolveRound {
 
     private final List<Contender> contenders;
@@ -31,7 +34,7 @@ final class ResolveRound {
         List<Set<String>> answers = new ArrayList<>();
         contenders.forEach(c -> answers.add(Set.of()));
         for (int i = 0; i < contenders.size(); i++) {
-            int turn = (questions + i) % contenders.size();
+            int turn = Math.floorMod(questions / 2 + (questions % 2 == 0 ? i : -1 - i), contenders.size());
             long begin = System.nanoTime();
             List<?> ids = contenders.get(turn).resolve(question);
             nanos.get(turn).recordValue(System.nanoTime() - begin);

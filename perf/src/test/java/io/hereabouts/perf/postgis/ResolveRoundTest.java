@@ -3,6 +3,7 @@ package io.hereabouts.perf.postgis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ResolveRoundTest {
@@ -20,6 +21,23 @@ class ResolveRoundTest {
         assertThat(round.differences()).isEmpty();
         assertThat(round.entitiesAnAnswer()).isEqualTo(2.0);
         assertThat(round.millis(1)).isPositive();
+    }
+
+    @Test
+    void shouldAskInEveryOrder() throws Exception {
+        StringBuilder asked = new StringBuilder();
+        ResolveRound round = new ResolveRound(Stream.of("a", "b", "c")
+                .<Contender>map(name -> question -> {
+                    asked.append(name);
+                    return List.of();
+                })
+                .toList());
+        for (int i = 0; i < 6; i++) {
+            round.ask(QUESTION);
+            asked.append(' ');
+        }
+
+        assertThat(asked).hasToString("abc cba bca acb cab bac ");
     }
 
     @Test
