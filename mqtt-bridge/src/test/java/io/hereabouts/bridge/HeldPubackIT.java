@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.extension.sdk.api.services.Services;
 import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.bridge.publish.CarriedTopics;
 import io.hereabouts.schemas.kafka.KafkaConnection;
@@ -28,29 +29,34 @@ class HeldPubackIT {
             Client leavesAnEntity = withWill(edge, "leaves an entity", "entity", "x");
             Client wantsItsWill = withWill(edge, "wants its will");
             Client stays = withWill(edge, "stays");
+            Client ended = withWill(edge, "is ended");
             Client listener = stack.client(edge, "listener");
             listener.subscribe("#", QOS_1);
             kafka.close();
-            for (Client client : List.of(leaves, leavesAnEntity, wantsItsWill, stays)) {
+            for (Client client : List.of(leaves, leavesAnEntity, wantsItsWill, stays, ended)) {
                 var unused = client.async.publish(Client.message("carried", QOS_1, "waits for Kafka"));
             }
-            await().until(() -> listener.received.size() == 4);
+            await().until(() -> listener.received.size() == 5);
             hearOut(listener);
 
             var unused = List.of(
                     leaves.async.disconnectWith().sessionExpiryInterval(0).send(),
                     leavesAnEntity.async.disconnect(),
+                    ended.async.disconnectWith().sessionExpiryInterval(60).send(),
                     wantsItsWill
                             .async
                             .disconnectWith()
                             .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                             .send(),
                     stays.async.publish(Client.message("plain", QOS_1, "would overtake")));
+            assertThat(hearOut(listener)).isEmpty();
+            Services.clientService().invalidateSession("is ended").join();
 
             assertThat(stays.disconnect().getReasonCode()).isEqualTo(Mqtt5DisconnectReasonCode.QUOTA_EXCEEDED);
             assertThat(hasSession(edge, "stays")).isTrue();
             assertThat(hasSession(edge, "wants its will")).isTrue();
             assertThat(hasSession(edge, "leaves")).isFalse();
+            assertThat(hasSession(edge, "is ended")).isFalse();
             await().until(() -> listener.received.size() >= 2);
             assertThat(hearOut(listener)).containsExactlyInAnyOrder("stays", "wants its will");
             assertThat(stack.count("hereabouts.edge.wills", "outcome", "disconnected"))

@@ -7,6 +7,7 @@ import com.hivemq.extensions.packets.disconnect.DisconnectPacketImpl;
 import com.hivemq.mqtt.message.disconnect.DISCONNECT;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,10 @@ final class GoodbyeHandler extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext ctx) {
         if (goodbye != null) {
             ClientConnectionContext connection = ClientConnectionContext.of(ctx.channel());
-            goodbye.getSessionExpiryInterval().ifPresent(connection::setClientSessionExpiryInterval);
+            // a session that the edge has ended meanwhile stays ended
+            if (!Objects.equals(connection.getClientSessionExpiryInterval(), 0L)) {
+                goodbye.getSessionExpiryInterval().ifPresent(connection::setClientSessionExpiryInterval);
+            }
             if (goodbye.getReasonCode() == DisconnectReasonCode.NORMAL_DISCONNECTION) {
                 connection.setPreventLwt(true);
             }
