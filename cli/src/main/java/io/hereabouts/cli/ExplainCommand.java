@@ -1,10 +1,10 @@
 package io.hereabouts.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.bridge.kafka.Explanation;
+import io.hereabouts.bridge.kafka.Explanation.Path;
+import io.hereabouts.bridge.kafka.Explanation.Step;
 import io.hereabouts.launcher.Wiring;
-import io.hereabouts.launcher.kafka.Explanation;
-import io.hereabouts.launcher.kafka.Explanation.Path;
-import io.hereabouts.launcher.kafka.Explanation.Step;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.settings.StackSettings;
@@ -73,7 +73,9 @@ final class ExplainCommand implements Callable<Integer> {
         Reachable.kafka(settings);
         List<Path> paths;
         try {
-            paths = Explanation.of(wiring.router(), client, about, name, Clock.systemUTC());
+            Explanation.Stack stack = new Explanation.Stack(
+                    wiring.kafka(), wiring.topics(), settings.router().edgeSilence());
+            paths = Explanation.of(stack, client, about, name, Clock.systemUTC());
         } catch (TimeoutException e) {
             throw new FailedException("Kafka at " + wiring.kafka().bootstrapServers() + ": " + e.getMessage());
         }

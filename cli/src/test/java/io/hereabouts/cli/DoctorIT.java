@@ -15,6 +15,7 @@ import io.hereabouts.launcher.kafka.EmbeddedKafka;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.testkit.process.Http;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -147,6 +148,15 @@ class DoctorIT {
                 .singleElement()
                 .asString()
                 .contains("topic filter t/# does not match elsewhere");
+        Http admin = new Http(edge.httpPort());
+        assertThat(admin.get("/clients?id=explained&entity=zone/2&topic=elsewhere")
+                        .body())
+                .contains("packet_too_large", "its edge has asked for it", "zone/2 is one", "the filter is at offset")
+                .contains("{\"holds\":false,\"text\":\"topic filter t/# does not match elsewhere\"}");
+        assertThat(admin.status("/clients?id=explained&entity=zone/2&topic=%23"))
+                .isEqualTo(400);
+        assertThat(admin.status("/clients?id=explained&topic=t")).isEqualTo(400);
+        assertThat(admin.status("/clients?id=nobody&entity=zone/2")).isEqualTo(404);
         // far from zone 1, and in the partition in which the neighborhood has zone 2
         String far = IntStream.iterate(50, n -> n + 1)
                 .mapToObj(n -> "zone/" + n)

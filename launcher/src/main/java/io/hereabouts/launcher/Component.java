@@ -138,7 +138,7 @@ public final class Component implements AutoCloseable {
     private void edge(Wiring wiring) throws Exception {
         Edge edge = started.add(Edge.launch(wiring.edge(EdgeIds.of(settings, settings.data())), endpoint.metrics()));
         health.watch(kind.toString(), edge);
-        endpoint.lookUp(ClientLookup.PATH, new ClientLookup(edge));
+        endpoint.lookUp(ClientLookup.PATH, edge.clients(settings.router().edgeSilence()));
         mqttPorts = edge.ports();
         var unused = edge.end().thenAccept(end::complete);
     }

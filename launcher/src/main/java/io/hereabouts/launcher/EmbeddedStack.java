@@ -121,7 +121,7 @@ public final class EmbeddedStack implements AutoCloseable {
 
     /** What the edge knows of its clients. */
     public ClientLookup clients() {
-        return new ClientLookup(edge);
+        return edge.clients(wiring.router().edgeSilence());
     }
 
     /** What the features were configured with. */

@@ -8,12 +8,11 @@ import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.kafka.Explanation;
 import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.launcher.kafka.CompactedView;
-import io.hereabouts.launcher.kafka.Explanation;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
-import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.ops.Started;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -359,7 +358,7 @@ class SharedIT {
 
     private boolean explains(String client, String entity) throws Exception {
         List<Explanation.Path> paths = Explanation.of(
-                RouterConfig.defaults(stack.kafka, TwoEdges.TOPICS),
+                new Explanation.Stack(stack.kafka, TwoEdges.TOPICS, Duration.ofSeconds(30)),
                 client,
                 EntityId.of(entity),
                 TopicName.parse("real/x"),

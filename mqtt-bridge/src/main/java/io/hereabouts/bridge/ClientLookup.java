@@ -1,32 +1,84 @@
 package io.hereabouts.bridge;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.bridge.kafka.Explanation;
 import io.hereabouts.bridge.loop.ClientReport;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.ops.Lookup;
+import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@code /clients?id=ID} with what an edge knows of a client. An edge does not know which entities a
- * neighborhood contains, nor how far a router has come with the partition of an entity; for that the answer names the
- * command to run.
+ * Answers {@code /clients?id=ID} with what an edge knows of a client. With {@code &entity=ID}, and perhaps
+ * {@code &topic=NAME}, it adds the {@link Explanation} why the client gets such publications or not. Thread-safe.
  */
-public record ClientLookup(Edge edge) implements Lookup {
+public final class ClientLookup implements Lookup {
 
     /** The path of the endpoint. */
     public static final String PATH = "/clients";
 
-    private static final String WHO_KNOWS_ENTITIES = "hereabouts explain --client ID --entity ID";
+    private static final String ENTITY = "entity";
+    private static final String TOPIC = "topic";
+    private static final ObjectMapper JSON = new ObjectMapper();
 
-    @Override
-    public Optional<JsonNode> of(String client) {
-        return edge.client(client).map(ClientLookup::json);
+    private final Edge edge;
+    private final Explanation.Stack stack;
+    /** An explanation reads whole Kafka topics, on one of the threads that health is answered by. */
+    private final Semaphore explaining = new Semaphore(2);
+
+    ClientLookup(Edge edge, Explanation.Stack stack) {
+        this.edge = edge;
+        this.stack = stack;
     }
 
-    private static JsonNode json(ClientReport report) {
+    @Override
+    public Optional<JsonNode> of(String client, Map<String, String> more) throws TimeoutException {
+        if (more.isEmpty()) {
+            return edge.client(client).map(ClientLookup::json);
+        }
+        if (!more.containsKey(ENTITY) || !Set.of(ENTITY, TOPIC).containsAll(more.keySet())) {
+            throw new IllegalArgumentException("expected " + PATH + "?id=…[&entity=…[&topic=…]]");
+        }
+        EntityId entity = EntityId.of(more.get(ENTITY));
+        TopicName topic = more.containsKey(TOPIC) ? TopicName.parse(more.get(TOPIC)) : null;
+        Optional<ClientReport> report = edge.client(client);
+        if (report.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(json(report.get()).set("aboutEntity", JSON.valueToTree(explain(client, entity, topic))));
+    }
+
+    private List<Explanation.Path> explain(String client, EntityId entity, @Nullable TopicName topic)
+            throws TimeoutException {
+        if (!explaining.tryAcquire()) {
+            throw new TimeoutException("other explanations are under way, try again");
+        }
+        try {
+            return Explanation.of(stack, client, entity, topic, Clock.systemUTC());
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("Kafka does not say how far the routers are", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while asking Kafka", e);
+        } finally {
+            explaining.release();
+        }
+    }
+
+    private static ObjectNode json(ClientReport report) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("client", report.client())
@@ -46,6 +98,6 @@ public record ClientLookup(Edge edge) implements Lookup {
                 .put("reason", drop.reason())
                 .put("qos", drop.qos())
                 .put("at", Instant.ofEpochMilli(drop.at()).toString()));
-        return json.put("aboutAnEntity", WHO_KNOWS_ENTITIES);
+        return json;
     }
 }

@@ -3,6 +3,7 @@ package io.hereabouts.bridge;
 import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.hivemq.HostBroker;
 import io.hereabouts.bridge.hivemq.SurroundingBroker;
+import io.hereabouts.bridge.kafka.Explanation;
 import io.hereabouts.bridge.loop.ClientReport;
 import io.hereabouts.bridge.loop.EdgeHealth;
 import io.hereabouts.bridge.loop.EdgeLoop;
@@ -29,6 +30,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
+    private final EdgeConfig config;
     private final HostBroker broker;
     private final EdgeHealth health;
     /** Visible to tests, which keep it busy. */
@@ -39,12 +41,14 @@ public final class Edge implements AutoCloseable, HealthCheck {
     private final Started started;
 
     Edge(
+            EdgeConfig config,
             HostBroker broker,
             EdgeHealth health,
             EdgeLoop loop,
             EdgeState state,
             CompletableFuture<String> end,
             Started started) {
+        this.config = config;
         this.broker = broker;
         this.health = health;
         this.loop = loop;
@@ -116,6 +120,15 @@ public final class Edge implements AutoCloseable, HealthCheck {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while asking the edge", e);
         }
+    }
+
+    /**
+     * What answers questions about its clients over HTTP.
+     *
+     * @param edgeSilence after how long without a heartbeat routers take an edge for silent
+     */
+    public ClientLookup clients(Duration edgeSilence) {
+        return new ClientLookup(this, new Explanation.Stack(config.kafka(), config.topics(), edgeSilence));
     }
 
     /**

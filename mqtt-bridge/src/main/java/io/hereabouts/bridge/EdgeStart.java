@@ -36,6 +36,7 @@ import io.hereabouts.bridge.loop.Incoming;
 import io.hereabouts.bridge.loop.LeavingGroups;
 import io.hereabouts.bridge.loop.SessionComparison;
 import io.hereabouts.bridge.publish.PublishRules;
+import io.hereabouts.bridge.publish.UnreleasedIds;
 import io.hereabouts.bridge.retained.RetainedMessages;
 import io.hereabouts.bridge.status.StatusBoard;
 import io.hereabouts.bridge.subscription.AppliedPositions;
@@ -204,7 +205,7 @@ final class EdgeStart {
                 access,
                 clients.records(),
                 comparison,
-                config.keepsSessions(),
+                config.sessions().map(folder -> started.add(UnreleasedIds.open(folder, clock.millis()))),
                 config.inPipeline());
         Housekeeping housekeeping = new Housekeeping(
                 loop,
@@ -246,6 +247,7 @@ final class EdgeStart {
         }
         show(state, reader);
         return new Edge(
+                config,
                 broker,
                 new EdgeHealth(
                         loop,

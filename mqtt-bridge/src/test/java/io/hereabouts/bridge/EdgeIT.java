@@ -226,9 +226,9 @@ class EdgeIT {
         }
     }
 
-    private static String waitingFor(Edge edge) {
-        return new ClientLookup(edge)
-                .of("c")
+    private static String waitingFor(Edge edge) throws Exception {
+        return edge.clients(Duration.ofSeconds(30))
+                .of("c", Map.of())
                 .orElseThrow()
                 .at("/subscriptions/0/waitingFor")
                 .asText();

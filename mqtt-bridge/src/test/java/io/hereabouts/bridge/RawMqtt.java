@@ -20,6 +20,7 @@ final class RawMqtt implements Closeable {
 
     private static final int QOS_1 = 0x32;
     private static final int QOS_2 = 0x34;
+    private static final int DUP = 0x08;
     private static final int PUBREC = 0x50;
     private static final int PUBREL = 0x62;
     private static final int PUBCOMP = 0x70;
@@ -150,6 +151,21 @@ final class RawMqtt implements Closeable {
         return publish(QOS_1, 1, topic, properties.toByteArray(), payload);
     }
 
+    /** A PUBLISH at QoS 1 or 2 that says it was sent before. Returns the reason code of its acknowledgement. */
+    int publishAgain(int qos, int packetId, String topic, String entity, String payload) throws IOException {
+        return publish((qos == 1 ? QOS_1 : QOS_2) | DUP, packetId, topic, userProperties(1, "entity", entity), payload);
+    }
+
+    /** A PUBREL; returns when its PUBCOMP has come. */
+    void release(int packetId) throws IOException {
+        send(PUBREL, new byte[] {(byte) (packetId >> 8), (byte) packetId});
+        InputStream in = socket.getInputStream();
+        if (in.read() != PUBCOMP) {
+            throw new IOException("not a PUBCOMP");
+        }
+        in.readNBytes(length(in));
+    }
+
     private int publish(int type, int packetId, String topic, byte[] properties, String payload) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream body = new DataOutputStream(bytes);
@@ -160,7 +176,7 @@ final class RawMqtt implements Closeable {
         body.write(payload.getBytes(StandardCharsets.UTF_8));
         send(type, bytes.toByteArray());
         InputStream in = socket.getInputStream();
-        if (in.read() != (type == QOS_1 ? 0x40 : 0x50)) {
+        if (in.read() != ((type & ~DUP) == QOS_1 ? 0x40 : 0x50)) {
             return -1;
         }
         byte[] acknowledgement = in.readNBytes(length(in));

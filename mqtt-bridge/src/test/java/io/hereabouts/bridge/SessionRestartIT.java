@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -128,6 +129,31 @@ class SessionRestartIT {
 
         Client again = resume(second, "leaves");
         await().untilAsserted(() -> assertThat(again.payloads()).containsExactly("new"));
+    }
+
+    @Test
+    void shouldKeepThePublicationIdOfAQos2PublishUntilItIsReleasedWhateverDupSays() throws Exception {
+        Edge first = stack.keeping(folder);
+        assertThat(RawMqtt.inSession(first, true, "t", "x", "same")).isZero();
+        first.close();
+
+        try (RawMqtt back = new RawMqtt(stack.keeping(folder).port(), "127.0.0.1")) {
+            byte[] outlives = {0x11, 0, 0, 0, 60};
+            back.connect("in session".getBytes(StandardCharsets.UTF_8), "", "", outlives, false);
+            assertThat(back.reason()).isZero();
+            assertThat(back.publishAgain(2, 1, "t", "x", "same")).isZero();
+            back.release(1);
+            assertThat(back.publishAgain(2, 1, "t", "x", "same")).isZero();
+            assertThat(back.publishAgain(1, 2, "t", "x", "same")).isZero();
+        }
+
+        List<String> ids = new ArrayList<>();
+        for (var record : stack.records(stack.topics.publications())) {
+            ids.add(Framing.decode(record.value(), Publication.class).getPublicationId());
+        }
+        assertThat(ids).hasSize(4);
+        assertThat(ids.get(1)).isEqualTo(ids.get(0));
+        assertThat(ids.subList(1, 4)).doesNotHaveDuplicates();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.hereabouts.launcher.kafka;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.PartitionReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;

@@ -2,7 +2,8 @@ package io.hereabouts.launcher.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.launcher.kafka.Explanation.Step;
+import io.hereabouts.bridge.kafka.Explanation;
+import io.hereabouts.bridge.kafka.Explanation.Step;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -70,7 +71,15 @@ class ExplanationIT {
 
     private static Step lease(RouterConfig router, long now) throws Exception {
         Clock clock = Clock.fixed(Instant.ofEpochMilli(now), ZoneOffset.UTC);
-        return Explanation.of(router, "car", EntityId.of("zone/1"), null, clock).get(0).steps().stream()
+        return Explanation.of(
+                        new Explanation.Stack(router.kafka(), router.topics(), router.edgeSilence()),
+                        "car",
+                        EntityId.of("zone/1"),
+                        null,
+                        clock)
+                .get(0)
+                .steps()
+                .stream()
                 .filter(step -> step.text().contains("last heard of"))
                 .findFirst()
                 .orElseThrow();

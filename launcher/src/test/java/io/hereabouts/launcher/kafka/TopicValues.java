@@ -1,6 +1,7 @@
 package io.hereabouts.launcher.kafka;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.PartitionReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

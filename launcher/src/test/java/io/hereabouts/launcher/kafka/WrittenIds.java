@@ -1,6 +1,7 @@
 package io.hereabouts.launcher.kafka;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.PartitionReader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.Map;

@@ -92,7 +92,7 @@ public final class HereaboutsExtension implements ExtensionMain {
             LOG.warn("edge {} waits: {}", config.edge(), obstacle);
         });
         Edge entered = Edge.enter(config, settings.mqtt().allowAnonymous(), opened.metrics());
-        opened.lookUp(ClientLookup.PATH, new ClientLookup(entered));
+        opened.lookUp(ClientLookup.PATH, entered.clients(settings.router().edgeSilence()));
         edge = entered;
         health.watch(EDGE, entered);
         var unused = entered.end().thenAccept(reason -> {

@@ -53,7 +53,7 @@ record AskedWill(Optional<RefusedWill> refused, Optional<ClientWill> spatial, Op
                                     will.getQos().getQosNumber(),
                                     payloadBytes,
                                     otherBytes,
-                                    PublishGate.noRoomToRetain(will, bridge),
+                                    PublicationRecords.noRoomToRetain(will, bridge),
                                     false)
                             .map(AskedWill::refused)
                             .orElseGet(() -> new AskedWill(
@@ -73,7 +73,7 @@ record AskedWill(Optional<RefusedWill> refused, Optional<ClientWill> spatial, Op
                 .decide(new PublishRules.Facts(
                         topic,
                         will.getQos().getQosNumber(),
-                        PublishGate.noRoomToRetain(will, entities.get(0), bridge),
+                        PublicationRecords.noRoomToRetain(will, entities.get(0), bridge),
                         payloadBytes,
                         otherBytes,
                         entities,
@@ -96,6 +96,7 @@ record AskedWill(Optional<RefusedWill> refused, Optional<ClientWill> spatial, Op
                 new PublicationRecords(bridge.edge(), bridge.names())
                         .of(
                                 will,
+                                PublicationRecords.newId(),
                                 client,
                                 bridge.unreserved(will.getUserProperties()),
                                 bridge.clock().millis()),

@@ -17,6 +17,7 @@ import io.hereabouts.bridge.loop.EdgeState;
 import io.hereabouts.bridge.loop.SessionComparison;
 import io.hereabouts.bridge.publish.CarriedTopics;
 import io.hereabouts.bridge.publish.PublishRules;
+import io.hereabouts.bridge.publish.UnreleasedIds;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -38,7 +39,7 @@ import java.util.function.BooleanSupplier;
  * @param comparison compares the subscriptions that the broker has stored with those of the edge
  * @param kafkaDown whether Kafka is known not to answer
  * @param clients to be touched on the loop only
- * @param keepsSessions whether sessions outlive the edge
+ * @param unreleased empty unless sessions outlive the edge
  * @param inPipeline whether deliveries leave through HiveMQ's own pipeline if they can
  */
 public record Bridge(
@@ -63,8 +64,13 @@ public record Bridge(
         Places places,
         ClientRecords clients,
         SessionComparison comparison,
-        boolean keepsSessions,
+        Optional<UnreleasedIds> unreleased,
         boolean inPipeline) {
+
+    /** Whether sessions outlive the edge. */
+    boolean keepsSessions() {
+        return unreleased.isPresent();
+    }
 
     private List<String> reserved() {
         return List.of(names.neighborhoodId(), names.publicationId(), DeliveryNote.PROPERTY);

@@ -71,7 +71,7 @@ final class Gates {
     private BrokerServices register(ConnectGate.Admitting admitting) {
         BrokerServices broker = BrokerServices.capture(
                 bridge.names(), bridge.clock(), pipelines.isPresent() ? queues() : Optional.empty());
-        HeldPubrecs heldPubrecs = new HeldPubrecs();
+        HeldPubrecs heldPubrecs = new HeldPubrecs(bridge.unreleased());
         WillGate wills = new WillGate(bridge, broker);
         ConnectGate connects = new ConnectGate(
                 bridge,

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.hivemq;
 
+import io.hereabouts.bridge.publish.UnreleasedIds;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,13 @@ import java.util.concurrent.ConcurrentHashMap;
 final class HeldPubrecs {
 
     private final Map<String, Map<Integer, CompletableFuture<Void>>> byClient = new ConcurrentHashMap<>();
+
+    private final Optional<UnreleasedIds> onDisk;
+
+    /** @param onDisk is told whenever a packet id is done with */
+    HeldPubrecs(Optional<UnreleasedIds> onDisk) {
+        this.onDisk = onDisk;
+    }
 
     /** A PUBLISH was received; its PUBREC may go when this is done. */
     void hold(String client, int packetId, CompletableFuture<Void> stored) {
@@ -46,6 +54,7 @@ final class HeldPubrecs {
 
     /** The PUBREL has come. Removes clients for which nothing is held, because clients may use any number of ids. */
     void released(String client, int packetId) {
+        onDisk.ifPresent(ids -> ids.released(client, packetId));
         byClient.computeIfPresent(client, (c, ofClient) -> {
             ofClient.remove(packetId);
             return ofClient.isEmpty() ? null : ofClient;
@@ -54,6 +63,7 @@ final class HeldPubrecs {
 
     /** The session has ended, or a new one begins. What was taken goes to Kafka all the same. */
     void forget(String client) {
+        onDisk.ifPresent(ids -> ids.forget(client));
         byClient.remove(client);
     }
 }

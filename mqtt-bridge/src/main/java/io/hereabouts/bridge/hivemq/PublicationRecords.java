@@ -6,6 +6,7 @@ import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -47,18 +48,50 @@ final class PublicationRecords {
         return bytes;
     }
 
+    /**
+     * Whether the PUBLISH is to be retained and there is no memory for it. This is an estimate: the record also has
+     * some dozen bytes more, and the client's name.
+     */
+    static boolean noRoomToRetain(PublishPacket publish, String entity, Bridge bridge) {
+        return publish.getRetain()
+                && !isEmpty(publish)
+                && !bridge.retained().hasRoom(new RetainedKey(publish.getTopic(), entity), bytes(publish));
+    }
+
+    /** The same for one that is about no entity, and is carried. */
+    static boolean noRoomToRetain(PublishPacket publish, Bridge bridge) {
+        return publish.getRetain()
+                && !isEmpty(publish)
+                && !bridge.messages().hasRoom(publish.getTopic(), bytes(publish));
+    }
+
+    private static int bytes(PublishPacket publish) {
+        int payload = publish.getPayload().map(ByteBuffer::remaining).orElse(0);
+        return Math.toIntExact(payload + bytesBesidesPayload(publish));
+    }
+
+    static boolean isEmpty(PublishPacket publish) {
+        return publish.getPayload().map(ByteBuffer::remaining).orElse(0) == 0;
+    }
+
     private static int utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    /** @param properties the user properties, without those that only the edge may set */
-    Publication of(PublishPacket publish, String client, UserProperties properties, long now) {
-        return of(publish, client, properties.asList(), now);
+    /** A publication-id that no other publication has. */
+    static String newId() {
+        return HexFormat.of().toHexDigits(RUN) + HexFormat.of().toHexDigits(LAST.incrementAndGet());
     }
 
-    /** As above, with the user properties as a list. */
+    /** @param properties the user properties, without those that only the edge may set */
+    Publication of(PublishPacket publish, String client, UserProperties properties, long now) {
+        return of(publish, newId(), client, properties.asList(), now);
+    }
+
+    /** As above, under this publication-id and with the user properties as a list. */
     Publication of(
             PublishPacket publish,
+            String id,
             String client,
             List<com.hivemq.extension.sdk.api.packets.general.UserProperty> properties,
             long now) {
@@ -68,7 +101,7 @@ final class PublicationRecords {
                 .toList();
         return new Publication(
                 publish.getTopic(),
-                HexFormat.of().toHexDigits(RUN) + HexFormat.of().toHexDigits(LAST.incrementAndGet()),
+                id,
                 client,
                 edge.value(),
                 publish.getQos().getQosNumber(),

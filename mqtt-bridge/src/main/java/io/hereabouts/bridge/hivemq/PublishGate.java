@@ -18,11 +18,11 @@ import com.hivemq.extension.sdk.api.packets.publish.AckReasonCode;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -139,7 +139,7 @@ final class PublishGate
                         qos,
                         publish.getPayload().map(ByteBuffer::remaining).orElse(0),
                         PublicationRecords.bytesBesidesPayload(publish),
-                        noRoomToRetain(publish, bridge),
+                        PublicationRecords.noRoomToRetain(publish, bridge),
                         bridge.kafkaDown().getAsBoolean());
         if (refused.isPresent()) {
             PublishRules.Refuse why = refused.get();
@@ -180,7 +180,7 @@ final class PublishGate
                 .decide(new PublishRules.Facts(
                         publish.getTopic(),
                         qos,
-                        noRoomToRetain(publish, entities.get(0), bridge),
+                        PublicationRecords.noRoomToRetain(publish, entities.get(0), bridge),
                         publish.getPayload().map(ByteBuffer::remaining).orElse(0),
                         PublicationRecords.bytesBesidesPayload(publish),
                         entities,
@@ -194,37 +194,16 @@ final class PublishGate
         }
     }
 
-    /**
-     * Whether the PUBLISH is to be retained and there is no memory for it. This is an estimate: the record also has
-     * some dozen bytes more, and the client's name.
-     */
-    static boolean noRoomToRetain(PublishPacket publish, String entity, Bridge bridge) {
-        return publish.getRetain()
-                && !isEmpty(publish)
-                && !bridge.retained().hasRoom(new RetainedKey(publish.getTopic(), entity), bytes(publish));
-    }
-
-    /** The same for one that is about no entity, and is carried. */
-    static boolean noRoomToRetain(PublishPacket publish, Bridge bridge) {
-        return publish.getRetain()
-                && !isEmpty(publish)
-                && !bridge.messages().hasRoom(publish.getTopic(), bytes(publish));
-    }
-
-    private static int bytes(PublishPacket publish) {
-        int payload = publish.getPayload().map(ByteBuffer::remaining).orElse(0);
-        return Math.toIntExact(payload + PublicationRecords.bytesBesidesPayload(publish));
-    }
-
     private void take(PublishPacket publish, EntityId entity, PublishInboundOutput output) {
         int qos = publish.getQos().getQosNumber();
         byte[] record = Framing.encode(records.of(
                 publish,
+                idOf(publish, entity),
                 connection.client,
-                output.getPublishPacket().getUserProperties(),
+                output.getPublishPacket().getUserProperties().asList(),
                 bridge.clock().millis()));
         CompletableFuture<Void> stored = publish.getRetain()
-                ? bridge.retained().write(qos, entity, record, publish.getTopic(), isEmpty(publish))
+                ? bridge.retained().write(qos, entity, record, publish.getTopic(), PublicationRecords.isEmpty(publish))
                 : switch (publish.getQos()) {
                     case AT_MOST_ONCE -> bridge.writer().writeQos0(entity, record);
                     case AT_LEAST_ONCE -> bridge.writer().write(entity, record);
@@ -235,8 +214,21 @@ final class PublishGate
         count(stored, qos);
     }
 
-    private static boolean isEmpty(PublishPacket publish) {
-        return publish.getPayload().map(ByteBuffer::remaining).orElse(0) == 0;
+    /** A new id, unless this is a QoS 2 PUBLISH that an earlier process has taken from the session. */
+    private String idOf(PublishPacket publish, EntityId entity) {
+        String fresh = PublicationRecords.newId();
+        if (publish.getQos() != Qos.EXACTLY_ONCE || bridge.unreleased().isEmpty()) {
+            return fresh;
+        }
+        int checksum = Objects.hash(entity.value(), publish.getTopic(), publish.getPayload());
+        return bridge.unreleased()
+                .get()
+                .idOf(
+                        connection.client,
+                        publish.getPacketId(),
+                        checksum,
+                        fresh,
+                        bridge.clock().millis());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
@@ -319,6 +311,7 @@ final class PublishGate
         if (isError(input.getPubrecPacket().getReasonCode())) {
             // after an error the client is done with the packet id, whoever refuses; if HiveMQ does, it ends the
             // connection
+            bridge.unreleased().ifPresent(ids -> ids.released(connection.client, packetId));
             if (stored.filter(PublishGate::succeeded).isPresent()) {
                 String why = input.getPubrecPacket().getReasonString().orElse("refused");
                 heldPubrecs.hold(

@@ -99,11 +99,8 @@ record Sheet(
         if (qos != 1 && !edgeKilled && repeats.marked() > 0) {
             wrong.add(repeats.marked() + " repeats, no edge having been killed");
         }
-        if (qos == 2 && !edgeKilled && repeats.takenTwice() > 0) {
-            wrong.add(repeats.takenTwice() + " repeats of publications taken twice, no edge having been killed");
-        }
-        if (qos == 2 && edgeKilled && repeats.takenTwice() > bound) {
-            wrong.add(repeats.takenTwice() + " repeats of publications taken twice, at most " + bound + " may be");
+        if (qos == 2 && repeats.takenTwice() > 0) {
+            wrong.add(repeats.takenTwice() + " repeats of publications taken twice, with another publication-id");
         }
         if (edgeKilled && repeats.marked() > bound) {
             wrong.add(repeats.marked() + " repeats of what was handed over, at most " + bound + " may be");

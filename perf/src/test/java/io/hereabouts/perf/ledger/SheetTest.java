@@ -40,11 +40,10 @@ class SheetTest {
     }
 
     @Test
-    void shouldBoundWhatIsTakenTwiceAtQos2AfterAnEdgeKillAndExcuseNoneElse() {
+    void shouldNeverExcuseAnotherIdAtQos2() {
         Sheet.Again takenTwice = new Sheet.Again(0, 7, 0);
 
-        assertThat(sheet(2, 10, takenTwice).wrong(Fault.EDGE, 7)).isEmpty();
-        assertThat(sheet(2, 10, takenTwice).wrong(Fault.EDGE, 6)).hasSize(1);
+        assertThat(sheet(2, 10, takenTwice).wrong(Fault.EDGE, 7)).hasSize(1);
         assertThat(sheet(2, 10, takenTwice).wrong(Fault.CUT, 7)).hasSize(1);
         assertThat(sheet(1, 10, takenTwice).wrong(Fault.EDGE, 6)).isEmpty();
     }

@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +27,7 @@ final class OpsHandler implements HttpHandler {
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
     private static final String JSON = "application/json";
-    private static final String ID = "id=";
+    private static final String ID = "id";
 
     private final PrometheusMeterRegistry registry;
     private final ProcessHealth health;
@@ -87,13 +89,32 @@ final class OpsHandler implements HttpHandler {
     }
 
     private static Answer found(String path, Lookup lookup, @Nullable String query) {
-        if (query == null || !query.startsWith(ID) || query.indexOf('&') >= 0) {
-            return new Answer(400, TEXT, "expected " + path + "?" + ID + "…\n");
+        try {
+            Map<String, String> parameters = query == null ? new HashMap<>() : parameters(query);
+            String id = parameters.remove(ID);
+            if (id == null) {
+                return new Answer(400, TEXT, "expected " + path + "?" + ID + "=…\n");
+            }
+            return lookup.of(id, parameters)
+                    .map(json -> new Answer(200, JSON, json + "\n"))
+                    .orElseGet(() -> new Answer(404, TEXT, "there is no such thing here\n"));
+        } catch (IllegalArgumentException e) {
+            return new Answer(400, TEXT, e.getMessage() + "\n");
+        } catch (TimeoutException e) {
+            return new Answer(503, TEXT, e.getMessage() + "\n");
         }
-        String id = URLDecoder.decode(query.substring(ID.length()), StandardCharsets.UTF_8);
-        return lookup.of(id)
-                .map(json -> new Answer(200, JSON, json + "\n"))
-                .orElseGet(() -> new Answer(404, TEXT, "there is no such thing here\n"));
+    }
+
+    private static Map<String, String> parameters(String query) {
+        Map<String, String> parameters = new HashMap<>();
+        for (String parameter : query.split("&", -1)) {
+            String[] parts = parameter.split("=", 2);
+            if (parts.length < 2
+                    || parameters.put(parts[0], URLDecoder.decode(parts[1], StandardCharsets.UTF_8)) != null) {
+                throw new IllegalArgumentException("expected one value for '" + parts[0] + "'");
+            }
+        }
+        return parameters;
     }
 
     private static Answer json(String question, List<Health> components) {

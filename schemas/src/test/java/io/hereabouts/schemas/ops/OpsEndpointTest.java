@@ -152,7 +152,8 @@ class OpsEndpointTest {
         try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
             assertThat(get(endpoint, "/clients?id=a").statusCode()).isEqualTo(404);
             endpoint.lookUp(
-                    "/clients", id -> Optional.of(id).filter("a/b&c"::equals).map(TextNode::valueOf));
+                    "/clients",
+                    (id, more) -> Optional.of(id).filter("a/b&c"::equals).map(TextNode::valueOf));
 
             HttpResponse<String> found = get(endpoint, "/clients?id=a%2Fb%26c");
 

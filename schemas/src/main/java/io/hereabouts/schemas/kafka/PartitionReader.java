@@ -1,7 +1,5 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.schemas.kafka;
 
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,20 +8,22 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Reads partitions as they are now, from their beginning to their end. Leaves out probes and records without key. No
- * state.
+ * Reads partitions as they are now, from their beginning to their end. Leaves out probes and records without key. Throws
+ * Kafka's {@link TimeoutException} if no record comes for half a minute. No state.
  */
-final class PartitionReader {
+public final class PartitionReader {
 
     private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int SHORT_WAIT_MILLIS = 10;
 
     private PartitionReader() {}
 
     /** All partitions of a Kafka topic. */
-    static void readAll(KafkaConnection kafka, String topic, Consumer<ConsumerRecord<byte[], byte[]>> each) {
+    public static void readAll(KafkaConnection kafka, String topic, Consumer<ConsumerRecord<byte[], byte[]>> each) {
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(kafka)) {
             read(
                     consumer,
@@ -35,7 +35,8 @@ final class PartitionReader {
     }
 
     /** One partition. */
-    static void read(KafkaConnection kafka, TopicPartition partition, Consumer<ConsumerRecord<byte[], byte[]>> each) {
+    public static void read(
+            KafkaConnection kafka, TopicPartition partition, Consumer<ConsumerRecord<byte[], byte[]>> each) {
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(kafka)) {
             read(consumer, List.of(partition), each);
         }
@@ -48,8 +49,13 @@ final class PartitionReader {
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+        long heard = System.nanoTime();
         while (partitions.stream().anyMatch(p -> consumer.position(p) < ends.getOrDefault(p, 0L))) {
+            if (System.nanoTime() - heard > PATIENCE.toNanos()) {
+                throw new TimeoutException("nothing comes from " + partitions);
+            }
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+                heard = System.nanoTime();
                 if (record.key() != null && !Keys.isProbe(record.key())) {
                     each.accept(record);
                 }

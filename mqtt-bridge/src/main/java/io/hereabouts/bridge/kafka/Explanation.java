@@ -1,4 +1,4 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.bridge.kafka;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
@@ -8,7 +8,6 @@ import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
-import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.avro.Subscription;
 import io.hereabouts.schemas.kafka.EdgeRegister;
@@ -17,6 +16,7 @@ import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.GenerationsTopic;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.PartitionReader;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
@@ -29,6 +29,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +39,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -78,6 +83,14 @@ public final class Explanation {
         }
     }
 
+    /**
+     * Where to look.
+     *
+     * @param topics of any generation
+     * @param edgeSilence after how long without a heartbeat routers take an edge for silent
+     */
+    public record Stack(KafkaConnection kafka, TopicCatalogue topics, Duration edgeSilence) {}
+
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
     private final Duration silence;
@@ -87,10 +100,10 @@ public final class Explanation {
     private final TopicPartition publications;
     private final Clock clock;
 
-    private Explanation(RouterConfig router, EntityId entity, @Nullable TopicName topic, Clock clock) {
-        this.kafka = router.kafka();
-        this.topics = router.topics();
-        this.silence = router.edgeSilence();
+    private Explanation(Stack stack, TopicCatalogue topics, EntityId entity, @Nullable TopicName topic, Clock clock) {
+        this.kafka = stack.kafka();
+        this.topics = topics;
+        this.silence = stack.edgeSilence();
         this.entity = entity;
         this.topic = topic;
         this.clock = clock;
@@ -102,18 +115,17 @@ public final class Explanation {
     /**
      * Looks how things are now.
      *
-     * @param router as the routers are configured, with topics of any generation
      * @param topic the topic name that is published to; null for any
      * @param clock about as Kafka's
      * @return one path for each subscription of the client; empty if it has none
      * @throws TimeoutException if Kafka does not answer
      */
-    public static List<Path> of(
-            RouterConfig router, String client, EntityId entity, @Nullable TopicName topic, Clock clock)
+    public static List<Path> of(Stack stack, String client, EntityId entity, @Nullable TopicName topic, Clock clock)
             throws InterruptedException, TimeoutException, ExecutionException {
-        RouterConfig now = router.at(
-                GenerationsTopic.read(router.kafka(), router.topics(), PATIENCE).published());
-        return new Explanation(now, entity, topic, clock).explain(client);
+        TopicCatalogue now = stack.topics()
+                .at(GenerationsTopic.read(stack.kafka(), stack.topics(), PATIENCE)
+                        .published());
+        return new Explanation(stack, now, entity, topic, clock).explain(client);
     }
 
     private List<Path> explain(String client) throws InterruptedException, ExecutionException {
@@ -121,9 +133,29 @@ public final class Explanation {
         if (subscriptions.isEmpty()) {
             return List.of();
         }
-        Map<String, byte[]> interests = latest(topics.interests());
+        Set<String> keys = new HashSet<>();
+        Set<NeighborhoodId> shared = new HashSet<>();
+        for (Subscription subscription : subscriptions.values()) {
+            Interest interest = interestOf(subscription);
+            Stream.of(Keys.interest(interest), Keys.filterInterest(interest), Keys.slice(interest.neighborhood()))
+                    .forEach(key -> keys.add(text(key)));
+            if (interest.isShared()) {
+                shared.add(interest.neighborhood());
+            }
+        }
+        Map<String, ConsumerRecord<byte[], byte[]>> interests = new HashMap<>();
+        PartitionReader.readAll(kafka, topics.interests(), latest(interests, key -> keys.contains(text(key))));
         EdgeRegister edges = edges();
-        Map<String, ConsumerRecord<byte[], byte[]>> applicable = filtersNow();
+        Map<String, ConsumerRecord<byte[], byte[]>> applicable = new HashMap<>();
+        PartitionReader.read(
+                kafka,
+                filters,
+                latest(
+                        applicable,
+                        key -> keys.contains(text(key))
+                                || sharedInterest(key)
+                                        .filter(other -> shared.contains(other.neighborhood()))
+                                        .isPresent()));
         Router router = router();
         List<Path> paths = new ArrayList<>();
         for (Subscription subscription : subscriptions.values()) {
@@ -214,16 +246,9 @@ public final class Explanation {
     private Step chosen(Interest own, Collection<ConsumerRecord<byte[], byte[]>> filtersNow, EdgeRegister edges) {
         Set<EdgeId> all = new TreeSet<>();
         for (ConsumerRecord<byte[], byte[]> filter : filtersNow) {
-            try {
-                if (Keys.isFilterInterest(filter.key())) {
-                    Interest interest = Keys.parseFilterInterest(filter.key());
-                    if (interest.isShared() && interest.group().equals(own.group())) {
-                        all.add(interest.edge());
-                    }
-                }
-            } catch (UndecodableException e) {
-                // no router can read it either
-            }
+            sharedInterest(filter.key())
+                    .filter(interest -> interest.group().equals(own.group()))
+                    .ifPresent(interest -> all.add(interest.edge()));
         }
         // as routers see it, who compare with the last record of all
         List<EdgeId> silent = edges.silentFor(silence);
@@ -279,11 +304,13 @@ public final class Explanation {
 
     private Map<String, Subscription> subscriptionsOf(String client) {
         Map<String, Subscription> subscriptions = new TreeMap<>();
-        latest(topics.subscriptions()).forEach((key, value) -> {
+        PartitionReader.readAll(kafka, topics.subscriptions(), record -> {
             try {
-                Subscription subscription = Framing.decode(value, Subscription.class);
-                if (subscription.getClient().equals(client)) {
-                    subscriptions.put(key, subscription);
+                Subscription row = record.value() == null ? null : Framing.decode(record.value(), Subscription.class);
+                if (row == null) {
+                    subscriptions.remove(text(record.key()));
+                } else if (row.getClient().equals(client)) {
+                    subscriptions.put(text(record.key()), row);
                 }
             } catch (UndecodableException e) {
                 // no edge can read it either
@@ -292,28 +319,27 @@ public final class Explanation {
         return subscriptions;
     }
 
-    private Map<String, byte[]> latest(String name) {
-        Map<String, byte[]> latest = new TreeMap<>();
-        PartitionReader.readAll(kafka, name, record -> {
+    /** Keeps the latest record of some keys only: an edge has no room for all that a large system holds. */
+    private static Consumer<ConsumerRecord<byte[], byte[]>> latest(
+            Map<String, ConsumerRecord<byte[], byte[]>> into, Predicate<byte[]> wanted) {
+        return record -> {
             if (record.value() == null) {
-                latest.remove(text(record.key()));
-            } else {
-                latest.put(text(record.key()), record.value());
+                into.remove(text(record.key()));
+            } else if (wanted.test(record.key())) {
+                into.put(text(record.key()), record);
             }
-        });
-        return latest;
+        };
     }
 
-    private Map<String, ConsumerRecord<byte[], byte[]>> filtersNow() {
-        Map<String, ConsumerRecord<byte[], byte[]>> latest = new TreeMap<>();
-        PartitionReader.read(kafka, filters, record -> {
-            if (record.value() == null) {
-                latest.remove(text(record.key()));
-            } else {
-                latest.put(text(record.key()), record);
-            }
-        });
-        return latest;
+    private static Optional<Interest> sharedInterest(byte[] filterKey) {
+        try {
+            return Keys.isFilterInterest(filterKey)
+                    ? Optional.of(Keys.parseFilterInterest(filterKey)).filter(Interest::isShared)
+                    : Optional.empty();
+        } catch (UndecodableException e) {
+            // no router can read it either
+            return Optional.empty();
+        }
     }
 
     private static String text(byte[] key) {
