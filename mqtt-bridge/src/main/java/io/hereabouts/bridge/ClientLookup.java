@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -68,8 +67,6 @@ public final class ClientLookup implements Lookup {
         }
         try {
             return Explanation.of(stack, client, entity, topic, Clock.systemUTC());
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("Kafka does not say how far the routers are", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while asking Kafka", e);

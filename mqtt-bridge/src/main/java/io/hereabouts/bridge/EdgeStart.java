@@ -183,6 +183,11 @@ final class EdgeStart {
                 metrics,
                 clock,
                 config.security().isPresent());
+        Optional<UnreleasedIds> unreleased =
+                config.sessions().map(UnreleasedIds::open).map(started::add);
+        unreleased.ifPresent(ids -> claimed.byClient().keySet().stream()
+                .filter(claimed::isElsewhere)
+                .forEach(ids::forget));
         Bridge bridge = new Bridge(
                 id,
                 config.userProperties(),
@@ -205,7 +210,7 @@ final class EdgeStart {
                 access,
                 clients.records(),
                 comparison,
-                config.sessions().map(folder -> started.add(UnreleasedIds.open(folder, clock.millis()))),
+                unreleased,
                 config.inPipeline());
         Housekeeping housekeeping = new Housekeeping(
                 loop,

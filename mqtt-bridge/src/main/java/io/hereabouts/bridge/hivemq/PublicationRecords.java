@@ -14,6 +14,7 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
 
 /** Turns a PUBLISH into the record that goes to Kafka. Thread-safe. */
 final class PublicationRecords {
@@ -72,6 +73,18 @@ final class PublicationRecords {
 
     static boolean isEmpty(PublishPacket publish) {
         return publish.getPayload().map(ByteBuffer::remaining).orElse(0) == 0;
+    }
+
+    /** The same for a PUBLISH that is sent again, and most likely not for another message. */
+    static int checksum(PublishPacket publish) {
+        CRC32C sum = new CRC32C();
+        sum.update(publish.getTopic().getBytes(StandardCharsets.UTF_8));
+        publish.getUserProperties()
+                .asList()
+                .forEach(p -> sum.update((p.getName() + '=' + p.getValue()).getBytes(StandardCharsets.UTF_8)));
+        publish.getCorrelationData().map(ByteBuffer::duplicate).ifPresent(sum::update);
+        publish.getPayload().map(ByteBuffer::duplicate).ifPresent(sum::update);
+        return (int) sum.getValue();
     }
 
     private static int utf8(String text) {

@@ -22,7 +22,6 @@ import io.hereabouts.schemas.record.Framing;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -198,7 +197,7 @@ final class PublishGate
         int qos = publish.getQos().getQosNumber();
         byte[] record = Framing.encode(records.of(
                 publish,
-                idOf(publish, entity),
+                idOf(publish),
                 connection.client,
                 output.getPublishPacket().getUserProperties().asList(),
                 bridge.clock().millis()));
@@ -215,20 +214,13 @@ final class PublishGate
     }
 
     /** A new id, unless this is a QoS 2 PUBLISH that an earlier process has taken from the session. */
-    private String idOf(PublishPacket publish, EntityId entity) {
+    private String idOf(PublishPacket publish) {
         String fresh = PublicationRecords.newId();
-        if (publish.getQos() != Qos.EXACTLY_ONCE || bridge.unreleased().isEmpty()) {
-            return fresh;
-        }
-        int checksum = Objects.hash(entity.value(), publish.getTopic(), publish.getPayload());
         return bridge.unreleased()
-                .get()
-                .idOf(
-                        connection.client,
-                        publish.getPacketId(),
-                        checksum,
-                        fresh,
-                        bridge.clock().millis());
+                .filter(ids -> publish.getQos() == Qos.EXACTLY_ONCE)
+                .map(ids ->
+                        ids.idOf(connection.client, publish.getPacketId(), PublicationRecords.checksum(publish), fresh))
+                .orElse(fresh);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled

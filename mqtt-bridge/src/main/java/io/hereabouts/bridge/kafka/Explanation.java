@@ -46,6 +46,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -118,14 +119,18 @@ public final class Explanation {
      * @param topic the topic name that is published to; null for any
      * @param clock about as Kafka's
      * @return one path for each subscription of the client; empty if it has none
-     * @throws TimeoutException if Kafka does not answer
+     * @throws TimeoutException if Kafka does not answer, or refuses to
      */
     public static List<Path> of(Stack stack, String client, EntityId entity, @Nullable TopicName topic, Clock clock)
-            throws InterruptedException, TimeoutException, ExecutionException {
-        TopicCatalogue now = stack.topics()
-                .at(GenerationsTopic.read(stack.kafka(), stack.topics(), PATIENCE)
-                        .published());
-        return new Explanation(stack, now, entity, topic, clock).explain(client);
+            throws InterruptedException, TimeoutException {
+        try {
+            TopicCatalogue now = stack.topics()
+                    .at(GenerationsTopic.read(stack.kafka(), stack.topics(), PATIENCE)
+                            .published());
+            return new Explanation(stack, now, entity, topic, clock).explain(client);
+        } catch (KafkaException | ExecutionException e) {
+            throw (TimeoutException) new TimeoutException(e.getMessage()).initCause(e);
+        }
     }
 
     private List<Path> explain(String client) throws InterruptedException, ExecutionException {
@@ -314,6 +319,7 @@ public final class Explanation {
                 }
             } catch (UndecodableException e) {
                 // no edge can read it either
+                subscriptions.remove(text(record.key()));
             }
         });
         return subscriptions;

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,19 +25,23 @@ import org.slf4j.LoggerFactory;
  */
 public final class UnreleasedIds implements AutoCloseable {
 
-    /** Nothing tells of a session that expires. After so long, a start takes its publisher for gone. */
-    static final Duration KEPT = Duration.ofDays(30);
+    /** Nothing tells of a session that expires, so what those have left stays until its slots are needed. */
+    static final int SLOTS = 1 << 17;
 
     private static final Logger LOG = LoggerFactory.getLogger(UnreleasedIds.class);
 
-    /** Time (8; 0 if free) · hash of the client id (16) · packet id (4) · checksum (4) · publication-id (32). */
+    /** Packet id (4; 0 if free) · hash of the client id (16) · checksum (4) · publication-id (32) · nothing. */
     private static final int SLOT_BYTES = 64;
 
-    private record Entry(int slot, int checksum, String publicationId) {}
+    private static final int ID_BYTES = 32;
+
+    private record Entry(int slot, UUID client, int packetId, int checksum, String publicationId) {}
 
     private final RandomAccessFile file;
     private final Map<UUID, Map<Integer, Entry>> byClient = new HashMap<>();
     private final BitSet used = new BitSet();
+    private final Entry[] bySlot = new Entry[SLOTS];
+    private int nextEvicted;
     private boolean failing;
 
     private UnreleasedIds(RandomAccessFile file) {
@@ -48,17 +51,16 @@ public final class UnreleasedIds implements AutoCloseable {
     /**
      * Reads what an earlier process has left in this folder, if anything.
      *
-     * @param now milliseconds since 1970
      * @throws UncheckedIOException if the file cannot be made or read
      */
-    public static UnreleasedIds open(Path folder, long now) {
+    public static UnreleasedIds open(Path folder) {
         Path path = folder.resolve("hereabouts-unreleased");
         try {
             Files.createDirectories(folder);
             byte[] slots = Files.exists(path) ? Files.readAllBytes(path) : new byte[0];
             UnreleasedIds ids = new UnreleasedIds(new RandomAccessFile(path.toFile(), "rw"));
-            for (int slot = 0; slot < slots.length / SLOT_BYTES; slot++) {
-                ids.restore(slot, ByteBuffer.wrap(slots, slot * SLOT_BYTES, SLOT_BYTES), now);
+            for (int slot = 0; slot < Math.min(SLOTS, slots.length / SLOT_BYTES); slot++) {
+                ids.restore(slot, ByteBuffer.wrap(slots, slot * SLOT_BYTES, SLOT_BYTES));
             }
             return ids;
         } catch (IOException e) {
@@ -66,17 +68,13 @@ public final class UnreleasedIds implements AutoCloseable {
         }
     }
 
-    private void restore(int slot, ByteBuffer in, long now) {
-        long taken = in.getLong();
-        if (taken != 0 && now - taken < KEPT.toMillis()) {
+    private void restore(int slot, ByteBuffer in) {
+        int packetId = in.getInt();
+        if (packetId != 0) {
             UUID client = new UUID(in.getLong(), in.getLong());
-            int packetId = in.getInt();
             int checksum = in.getInt();
-            put(
-                    client,
-                    packetId,
-                    new Entry(
-                            slot, checksum, StandardCharsets.US_ASCII.decode(in).toString()));
+            String id = new String(in.array(), in.arrayOffset() + in.position(), ID_BYTES, StandardCharsets.US_ASCII);
+            put(new Entry(slot, client, packetId, checksum, id));
         }
     }
 
@@ -85,32 +83,43 @@ public final class UnreleasedIds implements AutoCloseable {
      *
      * @param checksum of the message: a release may be lost with the machine, and another message must not get the id then
      * @param fresh 32 hex digits
-     * @param now milliseconds since 1970
      */
-    public synchronized String idOf(String clientId, int packetId, int checksum, String fresh, long now) {
+    public synchronized String idOf(String clientId, int packetId, int checksum, String fresh) {
         UUID client = hash(clientId);
         Entry before = byClient.getOrDefault(client, Map.of()).get(packetId);
         if (before != null && before.checksum == checksum) {
             return before.publicationId;
         }
-        Entry entry = new Entry(used.nextClearBit(0), checksum, fresh);
-        put(client, packetId, entry);
-        write(
-                entry.slot,
-                ByteBuffer.allocate(SLOT_BYTES)
-                        .putLong(now)
-                        .putLong(client.getMostSignificantBits())
-                        .putLong(client.getLeastSignificantBits())
-                        .putInt(packetId)
-                        .putInt(checksum)
-                        .put(fresh.getBytes(StandardCharsets.US_ASCII))
-                        .array());
+        Entry entry = new Entry(freeSlot(), client, packetId, checksum, fresh);
+        put(entry);
+        ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES)
+                .putInt(packetId)
+                .putLong(client.getMostSignificantBits())
+                .putLong(client.getLeastSignificantBits())
+                .putInt(checksum)
+                .put(fresh.getBytes(StandardCharsets.US_ASCII));
+        write(entry.slot, bytes.array());
         return fresh;
+    }
+
+    private int freeSlot() {
+        int free = used.nextClearBit(0);
+        if (free < SLOTS) {
+            return free;
+        }
+        Entry evicted = bySlot[nextEvicted];
+        nextEvicted = (nextEvicted + 1) % SLOTS;
+        remove(evicted.client, evicted.packetId);
+        return evicted.slot;
     }
 
     /** The client is done with a packet id. To be called before it is told so. */
     public synchronized void released(String client, int packetId) {
-        byClient.computeIfPresent(hash(client), (key, entries) -> {
+        remove(hash(client), packetId);
+    }
+
+    private void remove(UUID client, int packetId) {
+        byClient.computeIfPresent(client, (key, entries) -> {
             free(entries.remove(packetId));
             return entries.isEmpty() ? null : entries;
         });
@@ -124,9 +133,10 @@ public final class UnreleasedIds implements AutoCloseable {
         }
     }
 
-    private void put(UUID client, int packetId, Entry entry) {
+    private void put(Entry entry) {
+        bySlot[entry.slot] = entry;
         used.set(entry.slot);
-        free(byClient.computeIfAbsent(client, key -> new HashMap<>()).put(packetId, entry));
+        free(byClient.computeIfAbsent(entry.client, key -> new HashMap<>()).put(entry.packetId, entry));
     }
 
     private void free(@Nullable Entry entry) {
