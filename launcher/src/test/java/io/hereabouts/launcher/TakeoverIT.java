@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,27 @@ class TakeoverIT {
             assertThat(publisher.publish(topic, 1, payload, TwoEdges.neighbor()).join())
                     .isEqualTo(new Answer(0, ""));
         }
+    }
+
+    /** Many, because the end of a session races with the end of its connection inside HiveMQ. */
+    @Test
+    void shouldLeaveNoSessionBehind() throws Exception {
+        List<String> ids = IntStream.range(0, 60).mapToObj(i -> "mover " + i).toList();
+        List<Roamer> atEast =
+                ids.stream().map(id -> new Roamer(stack.east.port(), id)).toList();
+        await().atMost(SOON)
+                .until(() -> keys(TwoEdges.TOPICS.sessions(), "mover").size() == ids.size());
+        for (int i = 0; i < ids.size(); i++) {
+            Roamer atWest = new Roamer(stack.west.port(), ids.get(i));
+            atEast.get(i).assertTakenOverBy("west");
+            atWest.client.disconnectWith().sessionExpiryInterval(0).send().join();
+        }
+
+        assertThat(ids).noneMatch(id -> {
+            Roamer back = new Roamer(stack.east.port(), id);
+            back.client.disconnectWith().sessionExpiryInterval(0).send().join();
+            return back.sessionPresent;
+        });
     }
 
     @Test

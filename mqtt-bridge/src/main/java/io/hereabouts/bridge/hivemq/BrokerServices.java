@@ -208,7 +208,17 @@ final class BrokerServices implements Broker {
     public CompletionStage<Boolean> endSession(String client, int reasonCode, String reason) {
         return disconnect(client, reasonCode, reason)
                 .handle((disconnected, failure) -> failure == null)
-                .thenCompose(disconnected -> endSession(client));
+                .thenCompose(disconnected -> endSession(client))
+                .thenCompose(ended -> endRevivedSession(client).thenApply(again -> ended));
+    }
+
+    /**
+     * HiveMQ says that a client is disconnected before it has stored that, with the connection's Session Expiry
+     * Interval. A session that was ended in between is there again.
+     */
+    private CompletionStage<Boolean> endRevivedSession(String client) {
+        return clients.isClientConnected(client)
+                .thenCompose(back -> back ? CompletableFuture.completedStage(false) : endSession(client));
     }
 
     /** Completes when the client is disconnected. */
