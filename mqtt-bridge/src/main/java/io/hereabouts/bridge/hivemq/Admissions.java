@@ -262,8 +262,7 @@ final class Admissions {
                         connection.address,
                         now.isEmpty() ? "not_admitted" : "other_rights",
                         "the security file has changed");
-        var unused = broker.disconnect(connection.client, code, text)
-                .thenCompose(done -> broker.endSession(connection.client));
+        var unused = broker.endSession(connection.client, code, text);
     }
 
     void disconnected(Connection connection, boolean sessionEnds) {
