@@ -10,6 +10,7 @@ import io.hereabouts.resolver.world.NeighborhoodSearch;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldView;
+import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -210,11 +211,16 @@ final class PostgisView implements WorldView<SQLException> {
             String id = rows.getString(1);
             if (id != null) {
                 each.accept(new Row(EntityId.of(id), rows.getBytes(2)));
-            } else if (version == UNKNOWN) {
-                version = rows.getLong(3);
-            } else if (version != rows.getLong(3)) {
-                throw new TransactionNeeded();
+            } else {
+                requireSameVersion(ByteBuffer.wrap(rows.getBytes(2)).getLong());
             }
         }
+    }
+
+    private void requireSameVersion(long seen) throws TransactionNeeded {
+        if (version != UNKNOWN && version != seen) {
+            throw new TransactionNeeded();
+        }
+        version = seen;
     }
 }

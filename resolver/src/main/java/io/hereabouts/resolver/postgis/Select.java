@@ -14,7 +14,7 @@ import org.locationtech.jts.geom.Envelope;
 
 /**
  * A statement that proposes entities. Its rows have an id and a geometry in WKB, but for one, which has no id and the
- * version of the world as a third column. The text depends only on the kind of question and the top levels of its
+ * version of the world in eight bytes. The text depends only on the kind of question and the top levels of its
  * categories, so that the driver prepares it on the server when it comes again. For one thread.
  */
 final class Select {
@@ -22,12 +22,15 @@ final class Select {
     /** A larger geometry is null in the rows of candidates, so that their number bounds the memory that they take. */
     private static final int MOST_BYTES = 2_000;
 
-    private static final String VERSION = "SELECT NULL, NULL, version FROM hereabouts.world UNION ALL ";
-    private static final String ENTITY = "SELECT id, ST_AsBinary(geom), NULL::bigint";
-    /** The stored size is known without reading a geometry, but may be that of a compressed one. */
-    private static final String CANDIDATE =
-            "SELECT c.id, CASE WHEN pg_column_size(c.geom) <= " + MOST_BYTES + " AND ST_MemSize(c.geom) <= "
-                    + MOST_BYTES + " THEN ST_AsBinary(c.geom) END, NULL::bigint FROM hereabouts.entity c";
+    /** As PostGIS stores one: a header of 16 bytes and two doubles. */
+    private static final int POINT_BYTES = 32;
+
+    private static final String VERSION = "SELECT NULL, int8send(version) FROM hereabouts.world UNION ALL ";
+    private static final String ENTITY = "SELECT id, ST_AsBinary(geom)";
+    /** The stored size is known without reading a geometry, but beyond a point's it may be that of a compressed one. */
+    private static final String CANDIDATE = "SELECT c.id, CASE WHEN pg_column_size(c.geom) <= " + POINT_BYTES
+            + " OR (pg_column_size(c.geom) <= " + MOST_BYTES + " AND ST_MemSize(c.geom) <= " + MOST_BYTES
+            + ") THEN ST_AsBinary(c.geom) END FROM hereabouts.entity c";
 
     private final StringBuilder text = new StringBuilder(VERSION);
     private final List<Object> parameters = new ArrayList<>();
@@ -80,7 +83,7 @@ final class Select {
     /** The same without geometries. */
     static Select ids(List<Category> categories) {
         return new Select()
-                .add("SELECT c.id, NULL::bytea, NULL::bigint FROM hereabouts.entity c")
+                .add("SELECT c.id, NULL::bytea FROM hereabouts.entity c")
                 .whereIn(categories);
     }
 

@@ -1,6 +1,8 @@
 package io.hereabouts.resolver.world;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.locationtech.jts.algorithm.Orientation;
 import org.locationtech.jts.algorithm.RayCrossingCounter;
 import org.locationtech.jts.geom.Coordinate;
@@ -10,25 +12,41 @@ import org.locationtech.jts.geom.Location;
 import org.locationtech.jts.geom.Point;
 import org.locationtech.jts.geom.Polygon;
 import org.locationtech.jts.index.hprtree.HPRtree;
+import org.locationtech.jts.math.MathUtil;
 
 /**
  * The boundary of an area, to tell quickly what lies clear of it. That is nearly every candidate of a large area.
  *
  * <p>JTS' prepared geometries sort all sides of an area, which takes longer than to decide some hundred candidates.
- * Sides that follow each other are near each other anyway, so here only runs of them are indexed. Not thread-safe.
+ * Sides that follow each other are near each other anyway, so here only runs of them are indexed.
+ *
+ * <p>For many candidates a grid is laid over the area, of 30 kB at most: what lies in a cell that is clear of the
+ * boundary is where that cell is. Not thread-safe.
  */
 final class Outline {
 
     private static final int SIDES_OF_A_RUN = 16;
+    private static final int CELLS_ACROSS = 16;
+    /** Cells cost time and heap, and pay only where they have several candidates each. */
+    private static final int LOCATED_WITHOUT_GRID = CELLS_ACROSS * CELLS_ACROSS;
 
     /** The sides of a ring between two of its vertices. */
     @SuppressWarnings("ArrayRecordComponent") // runs are never compared
     private record Run(Coordinate[] ring, int first, int last) {}
 
+    /** @param location of all of the box, as {@link #locate(Geometry)} means it */
+    private record Cell(Envelope box, int location) {}
+
     private final HPRtree runs = new HPRtree();
+    private final Envelope extent;
+    /** Those that were asked for, numbered row by row. */
+    private final Map<Integer, Cell> cells = new HashMap<>();
+
+    private long located;
 
     /** @param area a valid polygon or multipolygon */
     Outline(Geometry area) {
+        extent = area.getEnvelopeInternal();
         for (int i = 0; i < area.getNumGeometries(); i++) {
             Polygon polygon = (Polygon) area.getGeometryN(i);
             add(polygon.getExteriorRing().getCoordinates());
@@ -54,9 +72,31 @@ final class Outline {
      * the boundary meets its bounding box, so that it may be anywhere.
      */
     int locate(Geometry geometry) {
-        return geometry instanceof Point || !meets(geometry.getEnvelopeInternal())
-                ? locate(geometry.getCoordinate())
-                : Location.BOUNDARY;
+        Envelope box = geometry.getEnvelopeInternal();
+        if (++located > LOCATED_WITHOUT_GRID) {
+            Cell cell = cellNearest(box.getMinX(), box.getMinY());
+            if (cell.location != Location.BOUNDARY && cell.box.covers(box)) {
+                return cell.location;
+            }
+        }
+        return geometry instanceof Point ? locate(geometry.getCoordinate()) : locate(box);
+    }
+
+    private Cell cellNearest(double x, double y) {
+        double width = extent.getWidth() / CELLS_ACROSS;
+        double height = extent.getHeight() / CELLS_ACROSS;
+        int column = MathUtil.clamp((int) ((x - extent.getMinX()) / width), 0, CELLS_ACROSS - 1);
+        int row = MathUtil.clamp((int) ((y - extent.getMinY()) / height), 0, CELLS_ACROSS - 1);
+        return cells.computeIfAbsent(row * CELLS_ACROSS + column, number -> {
+            double west = extent.getMinX() + column * width;
+            double south = extent.getMinY() + row * height;
+            Envelope box = new Envelope(west, west + width, south, south + height);
+            return new Cell(box, locate(box));
+        });
+    }
+
+    private int locate(Envelope box) {
+        return meets(box) ? Location.BOUNDARY : locate(new Coordinate(box.getMinX(), box.getMinY()));
     }
 
     /** The {@link Location} of a point, exactly. */

@@ -28,6 +28,20 @@ final class OutlineTest {
         Random random = new Random(seed);
         Geometry area = islandsWithLakes(random);
         assertThat(area.getNumPoints()).isGreaterThan(500);
+
+        assertLocatesAsJts(area, random);
+    }
+
+    /** Most cells of its grid are clear of the boundary; their sides are at whole numbers with the first radius. */
+    @ParameterizedTest
+    @ValueSource(doubles = {24, 26.3})
+    void shouldLocateInAndAroundAWideRing(double radius) {
+        Geometry centre = FACTORY.createPoint(new Coordinate(WIDTH / 2.0, WIDTH / 2.0));
+
+        assertLocatesAsJts(centre.buffer(radius).difference(centre.buffer(9)), new Random(1));
+    }
+
+    private static void assertLocatesAsJts(Geometry area, Random random) {
         RelateNG boundary = RelateNG.prepare(area.getBoundary());
         RelateNG whole = RelateNG.prepare(area);
         Outline outline = new Outline(area);
