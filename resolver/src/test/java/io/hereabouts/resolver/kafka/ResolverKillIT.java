@@ -22,6 +22,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -73,14 +76,12 @@ class ResolverKillIT {
             ResolverProcess resolver = ResolverProcess.start(kafka, topics, LINGER, SESSION, database);
             try {
                 for (int i = 0; i < KILLS; i++) {
-                    // some at once when it takes over, some in the middle of its work
-                    long records = records(filters, topics);
-                    long more = 1L + random.nextInt(random.nextInt(3) == 0 ? 3 : 300);
+                    BooleanSupplier due = killPoint(() -> records(filters, topics), changes.made::get);
                     await().atMost(Duration.ofSeconds(60))
                             .pollInterval(Duration.ofMillis(1))
                             .until(() -> {
                                 List.of(a, b, changes).forEach(Pacer::requireGoingOn);
-                                return records(filters, topics) >= records + more;
+                                return due.getAsBoolean();
                             });
                     resolver.kill();
                     resolver = ResolverProcess.start(kafka, topics, LINGER, SESSION, database);
@@ -88,11 +89,26 @@ class ResolverKillIT {
                 changes.stop();
                 finish(topics, world, a, b);
                 System.out.printf(
-                        "%s: seed %d, %d kills, %d changes of the world%n", topics.prefix(), SEED, KILLS, changes.made);
+                        "%s: seed %d, %d kills, %d changes of the world%n",
+                        topics.prefix(), SEED, KILLS, changes.made.get());
             } finally {
                 resolver.kill();
             }
         }
+    }
+
+    /** At a resolver's first writes, in the middle of its work, or at any time from its start on, written or not. */
+    private BooleanSupplier killPoint(LongSupplier written, LongSupplier worldChanges) {
+        return switch (random.nextInt(4)) {
+            case 0 -> afterUpTo(100, worldChanges);
+            case 1 -> afterUpTo(3, written);
+            default -> afterUpTo(300, written);
+        };
+    }
+
+    private BooleanSupplier afterUpTo(int more, LongSupplier count) {
+        long due = count.getAsLong() + 1 + random.nextInt(more);
+        return () -> count.getAsLong() >= due;
     }
 
     /** How many records {@code filters} has had. */
@@ -234,7 +250,7 @@ class ResolverKillIT {
     private static final class Changes extends Pacer {
 
         private final WorldModel world;
-        int made;
+        final AtomicLong made = new AtomicLong();
 
         Changes(WorldModel world, long seed) throws WorldUnavailableException {
             super(seed, 60);
@@ -246,7 +262,7 @@ class ResolverKillIT {
         @Override
         void once() throws WorldUnavailableException {
             world.apply(TestCity.change(random));
-            made++;
+            made.incrementAndGet();
         }
     }
 
