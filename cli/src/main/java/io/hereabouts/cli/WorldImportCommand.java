@@ -49,7 +49,7 @@ final class WorldImportCommand implements Callable<Integer> {
     @Option(
             names = "--delete-missing",
             description = {
-                "delete entities that belong to the source and are no longer in it, in the same version;",
+                "delete entities that belong to the source and are no longer in it;",
                 "lists them and asks first, --dry-run only lists them"
             })
     private boolean deleteMissing;

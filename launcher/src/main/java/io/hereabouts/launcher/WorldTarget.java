@@ -15,9 +15,12 @@ import io.hereabouts.schemas.settings.StackSettings;
  */
 public abstract sealed class WorldTarget implements AutoCloseable {
 
-    private static final int CHANGE_SET = 50_000;
+    private static final int CHANGE_SET_ENTITIES = 50_000;
+    /** About 100 MB of heap. An extract has its forests and boundaries in a row, with thousands of vertices each. */
+    private static final int CHANGE_SET_VERTICES = 2_000_000;
 
     private ChangeSet.Builder changes = ChangeSet.builder();
+    private long vertices;
 
     private WorldTarget() {}
 
@@ -37,6 +40,7 @@ public abstract sealed class WorldTarget implements AutoCloseable {
     /** Adds or replaces an entity; it may become visible later. */
     public void upsert(PhysicalEntity entity) throws WorldUnavailableException {
         changes.upsert(entity);
+        vertices += entity.geometry().getNumPoints();
         applyIfLarge();
     }
 
@@ -47,7 +51,7 @@ public abstract sealed class WorldTarget implements AutoCloseable {
     }
 
     private void applyIfLarge() throws WorldUnavailableException {
-        if (changes.size() >= CHANGE_SET) {
+        if (changes.size() >= CHANGE_SET_ENTITIES || vertices >= CHANGE_SET_VERTICES) {
             applyAll();
         }
     }
@@ -55,6 +59,7 @@ public abstract sealed class WorldTarget implements AutoCloseable {
     private void applyAll() throws WorldUnavailableException {
         ChangeSet next = changes.build();
         changes = ChangeSet.builder();
+        vertices = 0;
         apply(next);
     }
 

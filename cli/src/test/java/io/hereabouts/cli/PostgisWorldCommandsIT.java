@@ -1,0 +1,103 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.launcher.kafka.EmbeddedKafka;
+import io.hereabouts.resolver.postgis.PostgisConnection;
+import io.hereabouts.resolver.postgis.PostgisWorld;
+import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.testkit.postgis.TestPostgis;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands on a world in PostGIS, which a query fills. */
+final class PostgisWorldCommandsIT {
+
+    private static EmbeddedKafka kafka;
+    private static TestPostgis.Database database;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        kafka = EmbeddedKafka.launch(data, 0);
+        database = TestPostgis.shared().newDatabase();
+        run("topics", "init");
+    }
+
+    @AfterAll
+    static void stop() {
+        kafka.close();
+    }
+
+    @Test
+    void shouldImportRowsByOwnRulesAndDeleteThoseThatAreGone(@TempDir Path folder) throws Exception {
+        String rules = "--osm-mapping="
+                + Files.writeString(
+                        folder.resolve("rules.json"),
+                        """
+                {"rules": [{"keys": ["amenity"], "category": "furniture/{value}"}]}""");
+        String benches =
+                """
+                SELECT 'bench/' || n AS id, ST_SetSRID(ST_Point(13, n), 4326) AS geom, 'bench' AS amenity
+                FROM generate_series(1, 3) n""";
+
+        assertThat(imported(benches, rules).path("entities").asInt()).isEqualTo(3);
+        JsonNode again = imported(benches + " WHERE n <> 2", rules, "--delete-missing", "--yes");
+
+        assertThat(again.path("deleted").asInt()).isEqualTo(1);
+        assertThat(run("world", "export", "--category", "furniture/bench").out())
+                .contains("bench/1", "bench/3")
+                .doesNotContain("bench/2");
+    }
+
+    @Test
+    void shouldNotHoldAllVerticesOfALargeImportForOneVersion() throws Exception {
+        String rivers =
+                """
+                SELECT 'river/' || n AS id, 'river' AS category,
+                       ST_Segmentize('SRID=4326;LINESTRING (13 52, 14 52)'::geometry, 0.0001) AS geom
+                FROM generate_series(1, 210) n""";
+        long before = version();
+
+        assertThat(imported(rivers).path("entities").asInt()).isEqualTo(210);
+
+        assertThat(version()).isEqualTo(before + 2);
+    }
+
+    private static long version() throws Exception {
+        PostgisConnection connection = PostgisConnection.of(database.url(), database.user(), database.password());
+        try (PostgisWorld world = PostgisWorld.open(connection, ResolutionLimits.DEFAULT)) {
+            return world.version();
+        }
+    }
+
+    private static JsonNode imported(String query, String... options) throws Exception {
+        Stream<String> command = Stream.of(
+                "world",
+                "import",
+                "--json",
+                "--sql=" + query,
+                "--from-url=" + database.url(),
+                "--from-user=" + database.user(),
+                "--from-password=" + database.password());
+        return run(Stream.concat(command, Stream.of(options)).toArray(String[]::new))
+                .json();
+    }
+
+    private static CommandResult run(String... args) {
+        CommandResult result = CommandResult.of(
+                args,
+                "--kafka=" + kafka.bootstrapServers(),
+                "--set=world.kind=postgis",
+                "--set=world.postgis.url=" + database.url(),
+                "--set=world.postgis.user=" + database.user(),
+                "--set=world.postgis.password=" + database.password());
+        assertThat(result.code()).as(result.err()).isZero();
+        return result;
+    }
+}
