@@ -7,6 +7,7 @@ import io.hereabouts.bridge.kafka.DeliveryReader;
 import io.hereabouts.bridge.loop.Received;
 import io.hereabouts.bridge.loop.Taken;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class DeliveryReaderIT {
 
@@ -27,6 +30,8 @@ class DeliveryReaderIT {
     private final List<String> received = new CopyOnWriteArrayList<>();
     private final AtomicInteger failures = new AtomicInteger();
     private final AtomicInteger gaps = new AtomicInteger();
+
+    private volatile CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
 
     @AfterEach
     void close() {
@@ -45,7 +50,7 @@ class DeliveryReaderIT {
                 received.add(key);
             }
             CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-            return new Taken(done, done, "");
+            return new Taken(done, room, "");
         }
 
         @Override
@@ -77,6 +82,24 @@ class DeliveryReaderIT {
 
             await().untilAsserted(() -> assertThat(received).containsExactly("good"));
             assertThat(failures).hasValue(1);
+            assertThat(reader.isAlive()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"END", "CONTINUE"})
+    void shouldReadNoFurtherUntilThereIsRoom(DeliveryReader.Start start) throws Exception {
+        String topic = stack.topics.edges();
+        room = new CompletableFuture<>();
+        try (DeliveryReader reader = read(topic, start)) {
+            send(topic, 0, "fills");
+            await().until(() -> received.contains("fills"));
+
+            send(topic, 0, "waits");
+            await().during(Duration.ofSeconds(1)).atMost(Duration.ofSeconds(10)).until(() -> received.size() == 1);
+            room.complete(null);
+
+            await().untilAsserted(() -> assertThat(received).containsExactly("fills", "waits"));
             assertThat(reader.isAlive()).isTrue();
         }
     }

@@ -55,7 +55,6 @@ final class DeliveryProgress {
     private final Supplier<Behind> behind;
     private final Deque<Step> underWay = new ArrayDeque<>();
     private final Deque<Step> done = new ArrayDeque<>();
-    private CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
     private ReadingPoint resumed = new ReadingPoint(0, "");
     private @Nullable Map<TopicPartition, OffsetAndMetadata> committed;
     private long committedAt = System.nanoTime();
@@ -95,7 +94,8 @@ final class DeliveryProgress {
 
     /** Records where reading begins, so that a run that is killed at once can be continued from there. */
     void begin() {
-        done.add(new Step(positions(), new Taken(room, room, resumed.marks())));
+        CompletableFuture<Void> already = CompletableFuture.completedFuture(null);
+        done.add(new Step(positions(), new Taken(already, already, resumed.marks())));
         consumer.commitSync(offsets(positions(), resumed));
     }
 
@@ -106,7 +106,6 @@ final class DeliveryProgress {
 
     /** The records before the consumer's position have been handed over. */
     void handedOver(Taken taken) {
-        room = taken.room();
         underWay.add(new Step(positions(), taken));
     }
 
@@ -121,8 +120,6 @@ final class DeliveryProgress {
         Step first = underWay.peek();
         if (first != null && underWay.size() >= MAX_STEPS) {
             await(first.taken().done(), atMost);
-        } else if (!room.isDone()) {
-            await(room, atMost);
         }
         advance();
         if (System.nanoTime() - committedAt >= INTERVAL.toNanos()) {
@@ -138,7 +135,7 @@ final class DeliveryProgress {
                 });
             }
         }
-        return underWay.size() < MAX_STEPS && room.isDone();
+        return underWay.size() < MAX_STEPS;
     }
 
     /**
@@ -172,7 +169,8 @@ final class DeliveryProgress {
         }
     }
 
-    private static void await(CompletableFuture<Void> what, Duration atMost) {
+    /** Returns when it is done or has failed, or when the time is over. */
+    static void await(CompletableFuture<Void> what, Duration atMost) {
         try {
             what.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {

@@ -61,6 +61,7 @@ public final class DeliveryReader implements AutoCloseable {
     private final Optional<DeliveryProgress> progress;
     private final Records records;
     private final ReaderThread thread;
+    private CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
     private volatile long dealtWith;
 
     private DeliveryReader(
@@ -142,7 +143,7 @@ public final class DeliveryReader implements AutoCloseable {
 
     private void step() {
         try {
-            if (progress.isPresent() && !progress.get().mayGoOn(POLL)) {
+            if (!mayGoOn()) {
                 return;
             }
             ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
@@ -159,6 +160,7 @@ public final class DeliveryReader implements AutoCloseable {
                     }
                 }
                 Taken taken = records.received(batch);
+                room = taken.room();
                 progress.ifPresent(p -> p.handedOver(taken));
             }
             dealtWith = position();
@@ -168,6 +170,12 @@ public final class DeliveryReader implements AutoCloseable {
             progress.ifPresent(DeliveryProgress::gap);
             consumer.seekToBeginning(e.partitions());
         }
+    }
+
+    /** Progress is recorded while there is no room, too. */
+    private boolean mayGoOn() {
+        DeliveryProgress.await(room, POLL);
+        return progress.map(p -> p.mayGoOn(POLL)).orElse(true) && room.isDone();
     }
 
     private long position() {

@@ -13,6 +13,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,7 @@ public final class CarriedMessages implements DeliveryReader.Records {
     private final DeliveryOutput output;
     private final EdgeMetrics metrics;
     private final Clock clock;
+    private CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
 
     /** @param retained told of what the broker retains */
     public CarriedMessages(
@@ -65,10 +67,10 @@ public final class CarriedMessages implements DeliveryReader.Records {
                 LOG.warn("message left out: {}", e.getMessage());
             }
         }
-        return new Taken(
-                CompletableFuture.allOf(taken.toArray(new CompletableFuture<?>[0])),
-                CompletableFuture.completedFuture(null),
-                "");
+        // the next batch is read while the broker takes this one
+        CompletableFuture<Void> room = lastBatch;
+        lastBatch = CompletableFuture.allOf(taken.toArray(new CompletableFuture<?>[0]));
+        return new Taken(lastBatch, room, "");
     }
 
     private void received(Received record, List<CompletableFuture<?>> taken) throws UndecodableException {
@@ -83,11 +85,19 @@ public final class CarriedMessages implements DeliveryReader.Records {
             metrics.dropped("expired", message.getQos());
         } else if (broker != null) {
             metrics.carried("in");
-            CompletableFuture<Void> done = broker.publish(message, expiresAt).toCompletableFuture();
-            taken.add(
-                    message.getRetain()
-                            ? done.whenComplete((ok, failure) -> retained.written(message.getTopic(), clock.millis()))
-                            : done);
+            taken.add(broker.publish(message, expiresAt)
+                    .toCompletableFuture()
+                    .whenComplete((ok, failure) -> handedOver(message, failure)));
+        }
+    }
+
+    private void handedOver(Publication message, @Nullable Throwable failure) {
+        if (failure != null) {
+            metrics.dropped("not_carried", message.getQos());
+            LOG.warn("the broker did not take a message on {}: {}", message.getTopic(), failure.toString());
+        }
+        if (message.getRetain()) {
+            retained.written(message.getTopic(), clock.millis());
         }
     }
 }
