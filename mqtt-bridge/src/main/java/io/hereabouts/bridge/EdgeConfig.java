@@ -94,7 +94,7 @@ public record EdgeConfig(
                 Duration.ofSeconds(15),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(10),
-                Duration.ofSeconds(30),
+                Duration.ofSeconds(25),
                 1_000,
                 100_000,
                 64L << 20,
