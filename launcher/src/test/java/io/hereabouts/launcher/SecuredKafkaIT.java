@@ -3,6 +3,10 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.launcher.kafka.SecuredKafka;
 import io.hereabouts.schemas.settings.Settings;
@@ -12,12 +16,16 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Every Kafka client of router, resolver and edge has the settings that a secured Kafka asks for. */
 class SecuredKafkaIT {
@@ -27,8 +35,40 @@ class SecuredKafkaIT {
     @TempDir
     Path folder;
 
+    private final List<String> logged = new CopyOnWriteArrayList<>();
+    private final List<Runnable> undo = new ArrayList<>();
+
+    /** Kafka's clients say their settings at INFO. */
+    @BeforeEach
+    void listenToTheLog() {
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                logged.add(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        Map.of("io.hereabouts", Level.DEBUG, "org.apache.kafka", Level.INFO).forEach((name, level) -> {
+            Logger logger = (Logger) LoggerFactory.getLogger(name);
+            Level before = logger.getLevel();
+            logger.setLevel(level);
+            logger.setAdditive(false);
+            logger.addAppender(appender);
+            undo.add(() -> {
+                logger.setLevel(before);
+                logger.setAdditive(true);
+                logger.detachAppender(appender);
+            });
+        });
+    }
+
+    @AfterEach
+    void restoreTheLog() {
+        undo.forEach(Runnable::run);
+    }
+
     @Test
-    void shouldDeliverThroughAKafkaThatAsksForAPassword() throws Exception {
+    void shouldDeliverThroughAKafkaThatAsksForAPasswordAndNeverLogIt() throws Exception {
         try (SecuredKafka kafka = SecuredKafka.launch(folder.resolve("kafka"))) {
             Path secrets = Files.writeString(folder.resolve("kafka.properties"), kafka.clientSettings());
             StackSettings settings = Settings.load(
@@ -57,5 +97,9 @@ class SecuredKafkaIT {
                 await().until(() -> received.contains("through"));
             }
         }
+        assertThat(logged).anyMatch(line -> line.contains("SASL_PLAINTEXT"));
+        assertThat(logged)
+                .filteredOn(line -> line.contains(SecuredKafka.PASSWORD))
+                .isEmpty();
     }
 }

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Wills about entities, from clients of one edge to subscribers of another. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -264,6 +266,20 @@ class WillIT {
         last.disconnect().join();
         assertNoneKept();
         assertHeardOnly("first", "third");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 3600})
+    void shouldPublishTheWillOfAConnectionThatAnotherEdgeTakesOver(long delaySeconds) {
+        String id = "mover-" + delaySeconds;
+        connect(stack.east.port(), id, will("left east", delaySeconds), true, FOREVER);
+
+        Mqtt5AsyncClient moved = connect(stack.west.port(), id, will("left west", 0), false, 0);
+
+        await().atMost(SOON).until(() -> heard().contains("left east"));
+        moved.disconnect().join();
+        assertNoneKept();
+        assertHeardOnly("left east");
     }
 
     /** What a client library does that is none of the project's. */

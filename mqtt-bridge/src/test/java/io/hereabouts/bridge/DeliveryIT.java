@@ -82,6 +82,29 @@ class DeliveryIT {
     }
 
     @Test
+    void shouldTakeTheTimeInKafkaOffTheExpiry() {
+        pipeline.define(N, "x");
+        Client client = stack.client(edge(100, 1 << 20), "c");
+        client.subscribe("t", QOS_1, "neighborhood", ZONE);
+        pipeline.route = false;
+        for (int seconds : List.of(1, 600)) {
+            client.mqtt.publish(Client.message("t", QOS_1, seconds + " s", "entity", "x")
+                    .extend()
+                    .messageExpiryInterval(seconds)
+                    .build());
+        }
+        List<ConsumerRecord<byte[], byte[]>> published = stack.records(stack.topics.publications());
+        await().until(() -> System.currentTimeMillis() > published.get(1).timestamp() + 2_000);
+
+        published.forEach(record -> pipeline.deliver(E, "x", record, 1_000, record.offset(), List.of(N.handle())));
+
+        await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("600 s"));
+        assertThat(client.received.element().getMessageExpiryInterval().orElseThrow())
+                .isBetween(500L, 598L);
+        assertThat(stack.count("hereabouts.edge.dropped", "reason", "expired")).isEqualTo(1);
+    }
+
+    @Test
     void shouldDropRepeatsAndWhatADeposedOwnerSends() {
         pipeline.define(N, "x");
         Client client = stack.client(edge(100, 1 << 20), "c");
@@ -214,14 +237,13 @@ class DeliveryIT {
         }
 
         List<String> read = new ArrayList<>();
-        await().untilAsserted(() -> {
-            assertThat(unacknowledged).hasSizeLessThanOrEqualTo(2);
-            while (!unacknowledged.isEmpty()) {
-                read.add(EdgeStack.payload(unacknowledged.get(0)));
-                unacknowledged.remove(0).acknowledge();
-            }
-            assertThat(read).containsExactly("1", "2", "3", "4", "5");
-        });
+        while (read.size() < 5) {
+            await().during(Duration.ofMillis(500))
+                    .untilAsserted(() -> assertThat(unacknowledged).hasSizeBetween(1, 2));
+            read.add(EdgeStack.payload(unacknowledged.get(0)));
+            unacknowledged.remove(0).acknowledge();
+        }
+        assertThat(read).containsExactly("1", "2", "3", "4", "5");
         assertThat(stack.count("hereabouts.edge.dropped", "reason", "packet_too_large"))
                 .isEqualTo(1);
         reader.disconnect().join();

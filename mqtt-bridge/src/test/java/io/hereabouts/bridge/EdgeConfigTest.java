@@ -8,7 +8,10 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.settings.Settings;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class EdgeConfigTest {
@@ -30,6 +33,24 @@ class EdgeConfigTest {
         assertThat(config.limits().pendingBytes()).isEqualTo(64L << 20);
         assertThat(config.keepsSessions()).isFalse();
         assertThat(config.limits().retainedBytes()).isEqualTo(64L << 20);
+    }
+
+    @Test
+    void shouldTreatFullQueuesAsTheSettingsSay() throws Exception {
+        assertThat(of("edge.queue-strategy", "discard-oldest"))
+                .returns(true, EdgeConfig::discardsOldest)
+                .returns(false, EdgeConfig::disconnectsSlow);
+        assertThat(of("edge.slow-clients", "disconnect"))
+                .returns(false, EdgeConfig::discardsOldest)
+                .returns(true, EdgeConfig::disconnectsSlow);
+    }
+
+    private static EdgeConfig of(String key, String value) throws Exception {
+        return EdgeConfig.of(
+                EdgeId.of("e"),
+                Settings.load(Optional.empty(), Map.of(key, value), Map.of()),
+                KafkaConnection.to("localhost:9092"),
+                Optional.empty());
     }
 
     @Test

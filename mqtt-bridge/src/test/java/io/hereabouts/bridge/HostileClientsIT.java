@@ -31,6 +31,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients must not be able to do to the edge and to each other; after each of them, others are served. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -256,18 +258,20 @@ class HostileClientsIT {
         othersAreServed();
     }
 
-    @Test
-    void shouldRefuseABombOfADescriptor() {
+    /** @param size 1 for bombs that the parser has to read, 4 for those that are refused for their bytes */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void shouldRefuseABombOfADescriptor(int size) {
         String references =
-                "{\"stages\":[{\"references\":[" + "\"r\",".repeat(16_000) + "\"r\"],\"categories\":[\"c\"]}]}";
-        String deep =
-                "{\"stages\":[{\"references\":[\"r\"],\"categories\":[\"c\"],\"where\":" + "{\"not\":".repeat(9_000);
-        String wkt = "{\"stages\":[{\"references\":[{\"wkt\":\"" + "GEOMETRYCOLLECTION(".repeat(3_000)
+                "{\"stages\":[{\"references\":[" + "\"r\",".repeat(size * 4_000) + "\"r\"],\"categories\":[\"c\"]}]}";
+        String deep = "{\"stages\":[{\"references\":[\"r\"],\"categories\":[\"c\"],\"where\":"
+                + "{\"not\":".repeat(size * 2_250);
+        String wkt = "{\"stages\":[{\"references\":[{\"wkt\":\"" + "GEOMETRYCOLLECTION(".repeat(size * 750)
                 + "\"}],\"categories\":[\"c\"]}]}";
-        String line = "{\"stages\":[{\"references\":[{\"wkt\":\"LINESTRING(" + "1 1,".repeat(15_000)
+        String line = "{\"stages\":[{\"references\":[{\"wkt\":\"LINESTRING(" + "1 1,".repeat(size * 3_750)
                 + "1 1)\"}],\"categories\":[\"c\"]}]}";
         try (Guest root = secured.connected("descriptors", "root")) {
-            for (String bomb : List.of(references, deep, wkt, line, "[".repeat(65_000))) {
+            for (String bomb : List.of(references, deep, wkt, line, "[".repeat(size * 16_250))) {
                 Mqtt5SubAckException refused = catchThrowableOfType(
                         Mqtt5SubAckException.class,
                         () -> root.mqtt.subscribe(subscribeMessage("a", MqttQos.AT_LEAST_ONCE, "neighborhood", bomb)));

@@ -7,6 +7,8 @@ import java.util.Properties;
 /** A broker with a listener that lets nobody in without a password (SASL, PLAIN). */
 public final class SecuredKafka implements AutoCloseable {
 
+    public static final String PASSWORD = "open-sesame";
+
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
 
     private final EmbeddedKafka kafka;
@@ -28,7 +30,7 @@ public final class SecuredKafka implements AutoCloseable {
         KafkaMain.append(settings, "advertised.listeners", "SECURED://127.0.0.1:" + port);
         KafkaMain.append(settings, "listener.security.protocol.map", "SECURED:SASL_PLAINTEXT");
         settings.put("listener.name.secured.sasl.enabled.mechanisms", "PLAIN");
-        settings.put("listener.name.secured.plain.sasl.jaas.config", LOGIN + "user_hereabouts=\"secret\";");
+        settings.put("listener.name.secured.plain.sasl.jaas.config", LOGIN + "user_hereabouts=\"" + PASSWORD + "\";");
     }
 
     /** Of the listener that asks for the password. */
@@ -39,7 +41,7 @@ public final class SecuredKafka implements AutoCloseable {
     /** What a client needs to be let in, as a properties file. */
     public String clientSettings() {
         return "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=" + LOGIN
-                + "username=\"hereabouts\" password=\"secret\";\n";
+                + "username=\"hereabouts\" password=\"" + PASSWORD + "\";\n";
     }
 
     @Override
