@@ -202,7 +202,9 @@ final class Round {
     Outcome finish(int atLeast) throws Exception {
         over.complete(atLeast);
         double rate = published.get(10, TimeUnit.MINUTES);
-        await().atMost(SETTLE).until(() -> missing.oldest() == Integer.MAX_VALUE);
+        await().atMost(SETTLE).untilAsserted(() -> assertThat(missing.violations())
+                .as("from publication %d of %d on; the edges dropped %s", missing.oldest(), sent(), drops.call())
+                .isEmpty());
         Map<String, Long> dropped = new HashMap<>(drops.call());
         dropsBefore.forEach((reason, count) -> dropped.merge(reason, -count, Long::sum));
         dropped.forEach((reason, count) -> books.droppedUnnamed(reason, 1, count));

@@ -42,10 +42,15 @@ public record CityClients(SeededCity city, int count, IntUnaryOperator qos, Weig
 
     /**
      * What they subscribe to, with the descriptor, empty for a plain topic filter. Neighborhoods of one client overlap with
-     * its others and with those of the next.
+     * its others and with those of the next. Plain topic filters come first: their SUBACK does not wait for the routers, so
+     * what is published right after it may miss them.
      */
     public Map<Subscribed, String> subscriptions(Function<String, NeighborhoodDescriptor> parser) {
         Map<Subscribed, String> subscriptions = new LinkedHashMap<>();
+        if (weight == Weight.FULL) {
+            subscriptions.put(Subscribed.plain(name(0), "traffic/north/alarm", qos.applyAsInt(0)), "");
+            subscriptions.put(Subscribed.plain(name(1), "traffic/+/occupancy", qos.applyAsInt(1)), "");
+        }
         int step = weight == Weight.FULL ? 1 : 2;
         for (int c = 0; c < count; c++) {
             for (int n = step - 1; n < NEIGHBORHOODS_EACH; n += step) {
@@ -58,10 +63,6 @@ public record CityClients(SeededCity city, int count, IntUnaryOperator qos, Weig
                         Subscribed.neighborhood(name(c), filter, "n" + n, parser.apply(descriptor), qos.applyAsInt(c)),
                         descriptor);
             }
-        }
-        if (weight == Weight.FULL) {
-            subscriptions.put(Subscribed.plain(name(0), "traffic/north/alarm", qos.applyAsInt(0)), "");
-            subscriptions.put(Subscribed.plain(name(1), "traffic/+/occupancy", qos.applyAsInt(1)), "");
         }
         return subscriptions;
     }
