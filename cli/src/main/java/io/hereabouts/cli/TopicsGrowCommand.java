@@ -99,7 +99,7 @@ final class TopicsGrowCommand implements Callable<Integer> {
                     + now.next().map(Generation::toString).orElse("what an earlier growth has left, if anything"));
             return;
         }
-        Generation next = now.next().orElse(now.current().grownTo(partitions));
+        Generation next = now.next().orElse(now.following(partitions));
         out.println("would do, where it is not done yet:");
         out.println("  1. make the Kafka topics of " + next);
         out.println("  2. let resolvers fill it, and wait until all interests of all edges are active in it");

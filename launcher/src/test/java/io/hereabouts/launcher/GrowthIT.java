@@ -125,20 +125,14 @@ class GrowthIT {
             assertRefused(stack, growth -> growth.to(4), "a growth to 5 partitions is under way");
             await().atMost(PATIENCE).until(() -> groups(stack).containsAll(NEXT_GROUPS));
             killAt(stack, "took", Growth::abort);
-            try (Growth growth = growth(stack, line -> {})) {
-                assertThatThrownBy(() -> growth.to(3))
-                        .hasMessageContaining("has 5 partitions, expected 3")
-                        .hasMessageContaining("remove them with --abort");
-            }
             killAt(stack, "removed", Growth::abort);
             try (Growth growth = growth(stack, line -> {})) {
                 growth.abort();
             }
             assertThat(groups(stack)).doesNotContainAnyElementsOf(NEXT_GROUPS);
             assertRefused(stack, Growth::abort, "nothing grows");
-            assertThat(now(stack)).isEqualTo(Generations.only(Generation.first(2)));
+            assertThat(now(stack).all()).containsExactly(Generation.first(2));
 
-            // the same names again, other partitions
             killAt(stack, "takes no more writes", growth -> growth.to(3));
             assertRefused(stack, Growth::abort, "it can only be finished, with --partitions 3");
             assertThatThrownBy(() -> write(stack, "hereabouts.publications"))
@@ -152,9 +146,9 @@ class GrowthIT {
                 growth.to(4);
                 growth.to(4);
             }
-            assertThat(now(stack)).isEqualTo(Generations.only(new Generation(3, 4)));
+            assertThat(now(stack)).isEqualTo(Generations.only(new Generation(4, 4)));
             assertThat(groups(stack))
-                    .contains("hereabouts.router.g3", "hereabouts.resolver.g3")
+                    .contains("hereabouts.router.g4", "hereabouts.resolver.g4")
                     .doesNotContain("hereabouts.router", "hereabouts.resolver")
                     .doesNotContainAnyElementsOf(NEXT_GROUPS);
             load.verify();

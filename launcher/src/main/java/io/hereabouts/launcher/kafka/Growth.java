@@ -9,6 +9,7 @@ import io.hereabouts.schemas.kafka.GenerationsTopic;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -82,12 +83,8 @@ public final class Growth implements AutoCloseable {
         Generations now = now();
         refuse(now, partitions);
         if (now.next().isEmpty() && partitions > now.current().partitions()) {
-            // if the growth before was killed at its end
+            // if the command before was killed at its end
             retire(now);
-            int current = now.current().number();
-            // such an edge would pass for ready for the one that is made now
-            awaitEdges(
-                    "that have yet to hear that an earlier growth was taken back", lease -> lease.ready() <= current);
             now = prepare(now, partitions);
         }
         if (now.next().isPresent() && !now.switching()) {
@@ -110,19 +107,23 @@ public final class Growth implements AutoCloseable {
     public void abort() throws ExecutionException, InterruptedException, TimeoutException {
         Generations now = now();
         Generation current = now.current();
-        // its names are the same with any number of partitions
-        Generation next = now.next().orElseGet(() -> current.grownTo(current.partitions()));
         if (now.switching()) {
+            Generation next = now.published();
             throw new IllegalArgumentException("publications go to " + next + " already: it can only be finished, with"
                     + " --partitions " + next.partitions());
         }
         if (now.next().isPresent()) {
-            GenerationsTopic.write(wiring.kafka(), topics, Generations.only(current));
-            progress.accept("took " + next + " back");
-        } else if (!isLeft(next)) {
+            GenerationsTopic.write(wiring.kafka(), topics, now.takenBack());
+            progress.accept("took " + now.next().get() + " back");
+        }
+        // a growth that was killed may have made the topics of a generation that the record does not know of
+        List<Generation> left = left(current, now.highest() + 1);
+        if (left.isEmpty() && now.next().isEmpty()) {
             throw new IllegalArgumentException("nothing grows: there is only " + current);
         }
-        remove(next);
+        for (Generation generation : left) {
+            remove(generation);
+        }
         progress.accept("there is only " + current);
     }
 
@@ -203,12 +204,12 @@ public final class Growth implements AutoCloseable {
     }
 
     private void retire(Generations now) throws ExecutionException, InterruptedException, TimeoutException {
-        if (now.current().number() > 1) {
-            remove(new Generation(now.current().number() - 1, now.current().partitions()));
+        for (Generation generation : left(now.current(), now.highest())) {
+            remove(generation);
         }
     }
 
-    /** Removes the Kafka topics and groups of a generation; does nothing if there are none. */
+    /** Removes the Kafka topics and groups of a generation. */
     private void remove(Generation generation) throws ExecutionException, InterruptedException, TimeoutException {
         TopicCatalogue gone = topics.at(generation);
         List<String> groups = groups(generation);
@@ -225,8 +226,17 @@ public final class Growth implements AutoCloseable {
         }
     }
 
-    private boolean isLeft(Generation generation) throws ExecutionException, InterruptedException {
-        return admin.exists(topics.at(generation)) || admin.existsAny(groups(generation));
+    /** The other generations up to this number that still have Kafka topics or groups. */
+    private List<Generation> left(Generation current, int highest) throws ExecutionException, InterruptedException {
+        List<Generation> left = new ArrayList<>();
+        for (int number = 1; number <= highest; number++) {
+            // its names are the same with any number of partitions
+            Generation other = new Generation(number, current.partitions());
+            if (!other.equals(current) && (admin.exists(topics.at(other)) || admin.existsAny(groups(other)))) {
+                left.add(other);
+            }
+        }
+        return left;
     }
 
     private List<String> groups(Generation generation) {

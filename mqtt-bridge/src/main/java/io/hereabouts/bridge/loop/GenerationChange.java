@@ -49,8 +49,11 @@ public final class GenerationChange implements AutoCloseable {
 
     /** Adopts these generations from now on. To be called by one thread, which may have to wait for Kafka. */
     public void changed(Generations now) {
-        for (Generation generation : now.all()) {
-            awaitTopic(topics.at(generation).publications());
+        Generation published = now.published();
+        boolean switches = !published.equals(writer.generation());
+        // not earlier: a generation that is only being prepared may have been taken back by now
+        if (switches) {
+            awaitTopic(topics.at(published).publications());
         }
         if (closing) {
             return;
@@ -59,8 +62,7 @@ public final class GenerationChange implements AutoCloseable {
             known = now;
             subscriptions.generations(now.all().stream().map(Generation::number).toList(), clock.millis());
         });
-        Generation published = now.published();
-        if (!published.equals(writer.generation())) {
+        if (switches) {
             LOG.info("publications go to {} from now on", published);
             var unused =
                     writer.switchTo(topics.at(published)).thenRunAsync(() -> lease.writesTo(published.number()), loop);

@@ -55,7 +55,7 @@ public final class AppliedPositions {
         return position != null && position.applied >= offset;
     }
 
-    /** Forgets other generations: one that is given up and made anew begins with other offsets. */
+    /** Forgets other generations. */
     public void retain(Collection<Integer> generations) {
         partitions.keySet().removeIf(partition -> !generations.contains(partition.generation));
     }

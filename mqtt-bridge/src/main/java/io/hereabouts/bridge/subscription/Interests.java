@@ -133,9 +133,8 @@ final class Interests {
 
     /** From now on an interest has to be active in these generations; asks for those that are not. */
     void generations(List<Integer> wanted, long now) {
-        // what was heard of a new one so far may be from the router of one with its number that was given up
-        applied.retain(wanted.stream().filter(generations::contains).toList());
         generations = List.copyOf(wanted);
+        applied.retain(generations);
         states.forEach((interest, state) -> {
             state.answers.keySet().retainAll(generations);
             state.active.retainAll(generations);

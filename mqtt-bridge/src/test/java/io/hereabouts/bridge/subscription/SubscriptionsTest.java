@@ -157,23 +157,7 @@ class SubscriptionsTest {
         subscriptions.generations(List.of(1, 2), 0);
         applied.applied(2, 0, 50, 60);
         subscriptions.generations(List.of(1), 0);
-        subscriptions.generations(List.of(1, 2), 0);
-        assertThat(applied.accept(2, 0, 1)).as("its offsets begin anew").isTrue();
         assertThat(applied.covers(2, 0, 60)).isFalse();
-    }
-
-    @Test
-    void shouldForgetWhatARouterSaysAfterItsGenerationWasGivenUp() {
-        applied.applied(1, 0, 1, 10);
-        subscriptions.generations(List.of(1, 2), 0);
-        subscriptions.generations(List.of(1), 0);
-        applied.applied(2, 0, 50, 60);
-
-        subscriptions.generations(List.of(1, 2), 0);
-
-        assertThat(applied.accept(2, 0, 1)).as("the new router is not deposed").isTrue();
-        assertThat(applied.covers(2, 0, 60)).isFalse();
-        assertThat(applied.covers(1, 0, 10)).isTrue();
     }
 
     @Test

@@ -139,10 +139,7 @@ final class TakeOver {
         }
     }
 
-    /**
-     * Refuses a generation that was given up and made anew with other partitions while this resolver was starting for
-     * it: it would put entities where no router looks for them.
-     */
+    /** Refuses filters with other partitions than expected: entities would go where no router looks for them. */
     private void requirePartitions(WholeTopic filters) {
         String topic = config.topics().filters();
         int found = filters.partitionsOf(topic);

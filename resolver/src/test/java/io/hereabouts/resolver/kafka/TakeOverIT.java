@@ -57,7 +57,6 @@ class TakeOverIT extends ResolverFixture {
         assertThat(resolver.dead()).isEmpty();
     }
 
-    /** So it is if a generation is given up and made anew while a resolver is starting for it. */
     @Test
     void shouldNotFillFiltersThatHaveOtherPartitions() throws Exception {
         ResolverConfig other = ResolverConfig.withDefaults(kafka, topics.at(Generation.first(PARTITIONS - 1)));

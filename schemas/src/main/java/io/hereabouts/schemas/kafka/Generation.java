@@ -25,11 +25,6 @@ public record Generation(int number, int partitions) {
         return new Generation(1, partitions);
     }
 
-    /** The one that follows this. */
-    public Generation grownTo(int morePartitions) {
-        return new Generation(number + 1, morePartitions);
-    }
-
     /** What the names of its Kafka topics and consumer groups end with; nothing for the first. */
     public String suffix() {
         return number == 1 ? "" : ".g" + number;

@@ -6,6 +6,9 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
  * Which generations there are, and which of them publications go to: what the only record of the Kafka topic
@@ -15,34 +18,50 @@ import java.util.Optional;
  * @param current the one that routers route
  * @param next the one that is being prepared
  * @param switching whether publications go to the next one
+ * @param highest the highest number that a generation ever had. That of one which was taken back is not used again:
+ *     what its routers said may still be on its way to an edge
  */
-public record Generations(Generation current, Optional<Generation> next, boolean switching) {
+public record Generations(Generation current, Optional<Generation> next, boolean switching, int highest) {
 
     private static final byte[] KEY = "growth".getBytes(StandardCharsets.UTF_8);
+    private static final String HIGHEST = "highest";
 
-    /** @throws IllegalArgumentException if there is no next one to switch to, or it is not the successor */
+    /** @throws IllegalArgumentException if there is no next one to switch to, or the numbers do not ascend */
     public Generations {
         if (switching && next.isEmpty()) {
             throw new IllegalArgumentException("switching to no generation");
         }
-        if (next.isPresent() && next.get().number() != current.number() + 1) {
+        if (next.isPresent() && next.get().number() <= current.number()) {
             throw new IllegalArgumentException(next.get() + " does not follow " + current);
+        }
+        if (highest < next.orElse(current).number()) {
+            throw new IllegalArgumentException(next.orElse(current) + " is beyond the highest, " + highest);
         }
     }
 
     /** Only this generation: no growth is under way. */
     public static Generations only(Generation current) {
-        return new Generations(current, Optional.empty(), false);
+        return new Generations(current, Optional.empty(), false, current.number());
     }
 
     /** A next generation is there to be filled. */
     public Generations preparing(int partitions) {
-        return new Generations(current, Optional.of(current.grownTo(partitions)), false);
+        return new Generations(current, Optional.of(following(partitions)), false, highest + 1);
+    }
+
+    /** The generation that would be prepared next. */
+    public Generation following(int partitions) {
+        return new Generation(highest + 1, partitions);
+    }
+
+    /** The next generation is given up. */
+    public Generations takenBack() {
+        return new Generations(current, Optional.empty(), false, highest);
     }
 
     /** From now on publications go to the next generation. */
     public Generations switched() {
-        return new Generations(current, next, true);
+        return new Generations(current, next, true, highest);
     }
 
     /** The next generation is the only one. */
@@ -75,16 +94,25 @@ public record Generations(Generation current, Optional<Generation> next, boolean
                 switching));
     }
 
+    /** Headers of the record. */
+    Headers headers() {
+        return new RecordHeaders().add(HIGHEST, String.valueOf(highest).getBytes(StandardCharsets.UTF_8));
+    }
+
     /** What a record says. */
-    static Generations parse(byte[] value) throws UndecodableException {
+    static Generations parse(byte[] value, Headers headers) throws UndecodableException {
         Growth growth = Framing.decode(value, Growth.class);
+        Header highest = headers.lastHeader(HIGHEST);
         try {
             return new Generations(
                     new Generation(growth.getCurrent(), growth.getPartitions()),
                     growth.getNext() == 0
                             ? Optional.empty()
                             : Optional.of(new Generation(growth.getNext(), growth.getNextPartitions())),
-                    growth.getSwitching());
+                    growth.getSwitching(),
+                    highest == null || highest.value() == null
+                            ? Math.max(growth.getCurrent(), growth.getNext())
+                            : Integer.parseInt(new String(highest.value(), StandardCharsets.UTF_8)));
         } catch (IllegalArgumentException e) {
             throw new UndecodableException("growth: " + e.getMessage());
         }

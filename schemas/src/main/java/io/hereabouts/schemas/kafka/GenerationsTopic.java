@@ -61,7 +61,8 @@ public final class GenerationsTopic implements AutoCloseable {
      * Returns when the topic was read to its end, and goes on following it.
      *
      * @param topics as the settings have them
-     * @param changed called on the follower's thread with what there is, then with each change; must not throw
+     * @param changed called on the follower's thread with what there is, then with the latest whenever it has changed;
+     *     must not throw
      * @throws TimeoutException if Kafka does not let it be read in time, or not at all
      */
     public static GenerationsTopic follow(
@@ -104,7 +105,8 @@ public final class GenerationsTopic implements AutoCloseable {
             throws ExecutionException, InterruptedException {
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(kafka.producer("hereabouts-generations-writer"))) {
-            return producer.send(new ProducerRecord<>(topics.generations(), 0, Generations.key(), generations.value()))
+            return producer.send(new ProducerRecord<>(
+                            topics.generations(), 0, Generations.key(), generations.value(), generations.headers()))
                     .get()
                     .timestamp();
         }
@@ -125,9 +127,13 @@ public final class GenerationsTopic implements AutoCloseable {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             while (!closing) {
+                Generations before = now;
                 consumer.poll(POLL).forEach(this::take);
                 if (read.getCount() > 0 && isAtEnd()) {
                     read.countDown();
+                    changed.accept(now);
+                } else if (read.getCount() == 0 && !now.equals(before)) {
+                    LOG.info("{}: {}", partition.topic(), now);
                     changed.accept(now);
                 }
             }
@@ -156,11 +162,7 @@ public final class GenerationsTopic implements AutoCloseable {
             return;
         }
         try {
-            now = Generations.parse(record.value());
-            if (read.getCount() == 0) {
-                LOG.info("{}: {}", partition.topic(), now);
-                changed.accept(now);
-            }
+            now = Generations.parse(record.value(), record.headers());
         } catch (UndecodableException e) {
             LOG.warn("{}: record {} left out: {}", partition.topic(), record.offset(), e.getMessage());
         }

@@ -8,6 +8,7 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.Test;
 
 class GenerationsTest {
@@ -27,9 +28,24 @@ class GenerationsTest {
         assertThat(switched.published()).isEqualTo(SECOND);
         assertThat(switched.current()).isEqualTo(FIRST);
         assertThat(switched.grown()).isEqualTo(Generations.only(SECOND));
-        for (Generations state : List.of(only, preparing, switched, switched.grown())) {
-            assertThat(Generations.parse(state.value())).isEqualTo(state);
+        for (Generations state : List.of(only, preparing, preparing.takenBack(), switched, switched.grown())) {
+            assertThat(Generations.parse(state.value(), state.headers())).isEqualTo(state);
         }
+    }
+
+    @Test
+    void shouldNotUseTheNumberOfAGenerationThatWasTakenBackAgain() {
+        Generations takenBack = Generations.only(FIRST).preparing(20).takenBack();
+
+        assertThat(takenBack.all()).containsExactly(FIRST);
+        assertThat(takenBack.preparing(20).next()).contains(new Generation(3, 20));
+    }
+
+    @Test
+    void shouldReadARecordWithoutHeaders() throws Exception {
+        Generations preparing = Generations.only(FIRST).preparing(20);
+
+        assertThat(Generations.parse(preparing.value(), new RecordHeaders())).isEqualTo(preparing);
     }
 
     @Test
@@ -47,12 +63,12 @@ class GenerationsTest {
     @Test
     void shouldRefuseWhatCannotBe() {
         assertThatThrownBy(() -> Generations.only(FIRST).switched()).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new Generations(FIRST, Optional.of(new Generation(3, 20)), false))
-                .hasMessage("generation 3 (20 partitions) does not follow generation 1 (12 partitions)");
+        assertThatThrownBy(() -> new Generations(SECOND, Optional.of(FIRST), false, 2))
+                .hasMessage("generation 1 (12 partitions) does not follow generation 2 (20 partitions)");
         assertThatThrownBy(() -> Generation.first(0)).hasMessage("topics.partitions is 0, expected at least 1");
-        assertThatThrownBy(() -> Generations.parse(Framing.encode(new Growth(0, 12, 0, 0, false))))
+        assertThatThrownBy(() -> Generations.parse(Framing.encode(new Growth(0, 12, 0, 0, false)), new RecordHeaders()))
                 .isInstanceOf(UndecodableException.class);
-        assertThatThrownBy(() -> Generations.parse(Framing.encode(new Growth(1, 12, 0, 0, true))))
+        assertThatThrownBy(() -> Generations.parse(Framing.encode(new Growth(1, 12, 0, 0, true)), new RecordHeaders()))
                 .isInstanceOf(UndecodableException.class);
     }
 }
