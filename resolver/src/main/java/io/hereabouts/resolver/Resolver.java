@@ -89,7 +89,9 @@ public final class Resolver implements AutoCloseable, HealthCheck {
      * @return false if it has not within {@code atMost}
      */
     public boolean awaitReady(Duration atMost) throws InterruptedException {
-        return loops.current().awaitReady(atMost);
+        ResolverLoop loop = loops.current();
+        // a growth may end meanwhile
+        return loop.awaitReady(atMost) || (!loops.current().equals(loop) && awaitReady(atMost));
     }
 
     @Override

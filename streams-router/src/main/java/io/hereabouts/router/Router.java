@@ -147,7 +147,7 @@ public final class Router implements PerGeneration.Part {
         long deadline = System.nanoTime() + timeout.toNanos();
         synchronized (stateChanged) {
             while (streams.state() != KafkaStreams.State.RUNNING) {
-                if (streams.state().hasCompletedShutdown()) {
+                if (streams.state().hasStartedOrFinishedShuttingDown()) {
                     throw new IllegalStateException("router stopped: " + streams.state() + " " + problems);
                 }
                 long left = (deadline - System.nanoTime()) / 1_000_000;

@@ -44,13 +44,21 @@ public final class Routers implements AutoCloseable, HealthCheck {
     }
 
     /**
-     * Waits until the current generation is routed.
+     * Waits until the current generation is routed; anew for the next one, if a growth ends meanwhile.
      *
      * @throws TimeoutException if that takes longer
      * @throws IllegalStateException if it stopped instead
      */
     public void awaitRunning(Duration timeout) throws InterruptedException, TimeoutException {
-        routers.current().awaitRunning(timeout);
+        Router router = routers.current();
+        try {
+            router.awaitRunning(timeout);
+        } catch (IllegalStateException stopped) {
+            if (routers.current().equals(router)) {
+                throw stopped;
+            }
+            awaitRunning(timeout);
+        }
     }
 
     @Override

@@ -30,13 +30,6 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /**
-     * Compares partitions, too: a generation that was given up and made anew may have the same number and other
-     * partitions.
-     */
-    private static final Comparator<Generation> ORDER =
-            Comparator.comparingInt(Generation::number).thenComparingInt(Generation::partitions);
-
     /** What there is one of for each generation, such as a router. */
     public interface Part extends HealthCheck, AutoCloseable {
         @Override
@@ -62,7 +55,8 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
 
     private final String name;
     private final Parts<P> parts;
-    private final NavigableMap<Generation, P> running = new ConcurrentSkipListMap<>(ORDER);
+    private final NavigableMap<Generation, P> running =
+            new ConcurrentSkipListMap<>(Comparator.comparingInt(Generation::number));
     private final Map<Generation, String> problems = new ConcurrentHashMap<>();
     private final ScheduledExecutorService worker;
     private final GenerationsTopic topic;
@@ -94,14 +88,26 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
             throw new IllegalStateException(e.getMessage(), e);
         }
         try {
-            Generation current = kept.topic.now().current();
-            kept.running.put(current, parts.start(current, /* isCurrent= */ true));
+            kept.startCurrent();
         } catch (InterruptedException | RuntimeException e) {
             kept.close();
             throw e;
         }
         var unused = kept.worker.scheduleWithFixedDelay(kept::adaptAndGoOn, 0, RETRY.toMillis(), TimeUnit.MILLISECONDS);
         return kept;
+    }
+
+    /** A growth may end meanwhile, and take away the Kafka topics that the part was starting with. */
+    private void startCurrent() throws InterruptedException {
+        Generation current = topic.now().current();
+        try {
+            running.put(current, parts.start(current, /* isCurrent= */ true));
+        } catch (RuntimeException e) {
+            if (topic.now().current().equals(current)) {
+                throw e;
+            }
+            startCurrent();
+        }
     }
 
     /** The part of the current generation, or of the one before if that is still being started. */

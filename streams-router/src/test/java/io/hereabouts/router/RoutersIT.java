@@ -1,0 +1,58 @@
+package io.hereabouts.router;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.GenerationsTopic;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicAdmin;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.testkit.kafka.TestKafka;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+
+class RoutersIT {
+
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    @Test
+    void shouldGoOnWithTheNextGenerationWhenAGrowthEndsWhileItStarts() throws Exception {
+        TopicCatalogue topics = TopicCatalogue.withPartitions(1);
+        Generations switched =
+                Generations.only(topics.generation()).preparing(2).switched();
+        CompletableFuture<Void> loads = new CompletableFuture<>();
+        CompletableFuture<Void> mayLoad = new CompletableFuture<>();
+        // while a member is stuck, nobody gets into the group of the first generation
+        Router.LoaderChoice stuck = loader -> (partition, owner, sink) -> {
+            loads.complete(null);
+            mayLoad.join();
+            return loader.load(partition, owner, sink);
+        };
+        try (TestKafka broker = TestKafka.start();
+                Started started = new Started()) {
+            KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+            TopicAdmin admin = started.add(new TopicAdmin(kafka, topics));
+            admin.create(topics.fixed());
+            admin.create(topics.at(switched.published()).ofGeneration());
+            RouterConfig config = RouterConfig.defaults(kafka, topics);
+            started.add(Router.launch(config, new SimpleMeterRegistry(), stuck));
+            assertThat(loads).succeedsWithin(SOON);
+            Routers routers = started.add(Routers.launch(config, new SimpleMeterRegistry()));
+            started.add(() -> mayLoad.complete(null));
+            FutureTask<List<String>> notReady = new FutureTask<>(() -> {
+                routers.awaitRunning(SOON);
+                return routers.notReady();
+            });
+            new Thread(notReady, "starts").start();
+
+            GenerationsTopic.write(kafka, topics, switched.grown());
+
+            assertThat(notReady.get()).isEmpty();
+        }
+    }
+}
