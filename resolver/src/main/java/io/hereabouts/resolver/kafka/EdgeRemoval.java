@@ -285,7 +285,11 @@ final class EdgeRemoval implements AutoCloseable {
 
     @Override
     public void close() {
-        producer.close(Duration.ofSeconds(2));
-        admin.close(Duration.ofSeconds(2));
+        try {
+            producer.close(Duration.ofSeconds(2));
+        } finally {
+            // the producer throws if the thread was interrupted
+            admin.close(Duration.ofSeconds(2));
+        }
     }
 }
