@@ -132,8 +132,10 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
 
     private Consumer<byte[], byte[]> consumer() {
         Map<String, Object> settings = config.kafka().consumer("hereabouts-router-load");
-        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
-        settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 10_000);
+        // closing the consumer waits for its last fetch
+        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 1);
+        // so few that they are still in the processor's cache when they are decoded
+        settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 500);
         settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) STALL_TIMEOUT.toMillis());
         settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) STALL_TIMEOUT.toMillis() / 2);
         if (config.guarantee() == RouterConfig.Guarantee.EXACTLY_ONCE) {

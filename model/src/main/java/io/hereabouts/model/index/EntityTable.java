@@ -14,11 +14,13 @@ import java.util.List;
  * that is not in the processor's caches, however many entities there are and however many each neighborhood has.
  *
  * <p>To refer to an entity for longer, keep its code: records move. {@link #remove} forgets an entity that is in no
- * neighborhood any more, and its code is used again. Not thread-safe.
+ * neighborhood any more, and its code is used again. It is one class because all of it works on the slots. Not
+ * thread-safe.
  */
 final class EntityTable {
 
     private static final int NOWHERE = -1;
+    private static final int GROUP = 16;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long K = 0x9E3779B97F4A7C15L;
 
@@ -35,6 +37,8 @@ final class EntityTable {
     private int codes;
     private int live;
     private final IntStack freeCodes = new IntStack();
+    private final int[] hashes = new int[GROUP];
+    private final long[] guesses = new long[GROUP];
 
     /**
      * Fills {@code out} with the neighborhoods of an entity, each once, and returns how many there are; 0 if the entity
@@ -48,11 +52,32 @@ final class EntityTable {
     /**
      * The distinct codes of these ids in ascending order. New ids get a code, and are in no neighborhood until
      * {@link #add}.
+     *
+     * <p>Goes through the ids once for each read that depends on another, so that the processor waits for the memory of
+     * many at a time (Chen et al., Improving hash join performance through prefetching, 2004).
      */
     int[] intern(List<byte[]> wanted) {
         int[] found = new int[wanted.size()];
-        for (int i = 0; i < found.length; i++) {
-            found[i] = intern(wanted.get(i));
+        for (int from = 0; from < found.length; from += GROUP) {
+            int size = Math.min(GROUP, found.length - from);
+            for (int i = 0; i < size; i++) {
+                byte[] id = wanted.get(from + i);
+                hashes[i] = hash(id, 0, id.length);
+            }
+            for (int i = 0; i < size; i++) {
+                guesses[i] = slots[hashes[i] & (slots.length - 1)];
+            }
+            for (int i = 0; i < size; i++) {
+                guesses[i] = firstWith(hashes[i], guesses[i]);
+            }
+            for (int i = 0; i < size; i++) {
+                found[from + i] = guesses[i] == FREE ? NOWHERE : records.code((int) guesses[i]);
+            }
+            for (int i = 0; i < size; i++) {
+                if (guesses[i] == FREE || !records.is((int) guesses[i], wanted.get(from + i))) {
+                    found[from + i] = intern(wanted.get(from + i), hashes[i]);
+                }
+            }
         }
         Arrays.sort(found);
         int distinct = 0;
@@ -87,10 +112,12 @@ final class EntityTable {
      * @param neighborhoods all neighborhoods have codes below this
      */
     void fill(int neighborhoods, Slices slices) {
+        int[][] members = new int[neighborhoods][];
+        Arrays.setAll(members, slices::entities);
         // by code: where its neighborhoods begin, then where they end
         int[] bounds = new int[codes + 1];
-        for (int n = 0; n < neighborhoods; n++) {
-            for (int code : slices.entities(n)) {
+        for (int[] slice : members) {
+            for (int code : slice) {
                 bounds[code + 1]++;
             }
         }
@@ -99,27 +126,21 @@ final class EntityTable {
         }
         int[] all = new int[bounds[codes]];
         for (int n = 0; n < neighborhoods; n++) {
-            for (int code : slices.entities(n)) {
+            for (int code : members[n]) {
                 all[bounds[code]++] = n;
             }
         }
         EntityRecords ids = records;
         records = new EntityRecords();
-        long[] known = slots;
-        slots = freeSlots(known.length);
-        live = 0;
-        for (long slot : known) {
-            if (slot != FREE) {
-                int code = ids.code((int) slot);
-                int begin = code == 0 ? 0 : bounds[code - 1];
-                if (begin == bounds[code]) {
-                    recordOf[code] = NOWHERE;
-                    freeCodes.push(code);
-                } else {
-                    recordOf[code] = records.create(ids, (int) slot, all, begin, bounds[code]);
-                    insert(slot((int) (slot >>> 32), recordOf[code]));
-                    live++;
-                }
+        Arrays.fill(slots, FREE);
+        for (int code = 0; code < codes; code++) {
+            int record = recordOf[code];
+            int begin = code == 0 ? 0 : bounds[code - 1];
+            if (begin < bounds[code]) {
+                recordOf[code] = records.create(ids, record, all, begin, bounds[code]);
+                insert(slot(ids.hash(record), recordOf[code]));
+            } else if (record != NOWHERE) {
+                free(code);
             }
         }
     }
@@ -153,8 +174,16 @@ final class EntityTable {
         }
     }
 
-    private int intern(byte[] id) {
-        int hash = hash(id, 0, id.length);
+    /** The first slot with this hash, or {@link #FREE}; {@code home} is the one at which the search begins. */
+    private long firstWith(int hash, long home) {
+        long slot = home;
+        for (int at = hash + 1; slot != FREE && (int) (slot >>> 32) != hash; at++) {
+            slot = slots[at & (slots.length - 1)];
+        }
+        return slot;
+    }
+
+    private int intern(byte[] id, int hash) {
         int known = slotOf(id, hash);
         if (known >= 0) {
             return records.code((int) slots[known]);
@@ -246,8 +275,12 @@ final class EntityTable {
             }
         }
         slots[hole] = FREE;
-        recordOf[code] = NOWHERE;
         records.drop(record);
+        free(code);
+    }
+
+    private void free(int code) {
+        recordOf[code] = NOWHERE;
         freeCodes.push(code);
         live--;
     }

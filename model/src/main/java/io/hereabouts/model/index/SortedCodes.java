@@ -1,11 +1,18 @@
 package io.hereabouts.model.index;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * Packs ascending codes into few bits: the gaps between them in Rice's code, a quotient in unary followed by the
  * {@code low} lowest bits. Evenly spread codes take about two bits more than the logarithm of their mean gap. They can
  * only be read as a whole. No state.
  */
 final class SortedCodes {
+
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final int WORD_BITS = 56;
 
     private SortedCodes() {}
 
@@ -26,7 +33,7 @@ final class SortedCodes {
         for (int i = 0; i < codes.length; i++) {
             length += (gap(codes, i) >>> low) + 1L + low;
         }
-        byte[] bits = new byte[Math.toIntExact((length + 7) / 8)];
+        byte[] bits = new byte[Math.max(Long.BYTES, Math.toIntExact((length + 7) / 8))];
         bits[head] = (byte) low;
         for (int i = 0; i < codes.length; i++) {
             int gap = gap(codes, i);
@@ -45,11 +52,14 @@ final class SortedCodes {
         long at = 8L * (head + 1);
         int next = 0;
         for (int i = 0; i < size; i++) {
-            int quotient = 0;
-            while (!isSet(bits, at++)) {
-                quotient++;
+            long begin = at;
+            long word = wordAt(bits, at);
+            for (; word == 0; word = wordAt(bits, at)) {
+                at += WORD_BITS;
             }
-            codes[i] = next + (quotient << low | get(bits, at, low));
+            at += Long.numberOfTrailingZeros(word);
+            int quotient = (int) (at++ - begin);
+            codes[i] = next + (quotient << low | ((int) wordAt(bits, at) & ((1 << low) - 1)));
             at += low;
             next = codes[i] + 1;
         }
@@ -69,17 +79,9 @@ final class SortedCodes {
         }
     }
 
-    private static int get(byte[] bits, long at, int count) {
-        int index = (int) (at >>> 3);
-        int skipped = (int) (at & 7);
-        long value = 0;
-        for (int have = 0; have < skipped + count; have += 8) {
-            value |= (bits[index++] & 0xffL) << have;
-        }
-        return (int) (value >>> skipped & ((1L << count) - 1));
-    }
-
-    private static boolean isSet(byte[] bits, long at) {
-        return (bits[(int) (at >>> 3)] >>> (at & 7) & 1) != 0;
+    /** The bits from this one on, the lowest first: at least {@link #WORD_BITS}, or all that there are. */
+    private static long wordAt(byte[] bits, long at) {
+        int index = (int) Math.min(at >>> 3, bits.length - Long.BYTES);
+        return (long) LONG.get(bits, index) >>> (at - 8L * index);
     }
 }

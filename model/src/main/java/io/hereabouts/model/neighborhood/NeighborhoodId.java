@@ -15,6 +15,8 @@ import java.util.HexFormat;
 public record NeighborhoodId(String value) implements Comparable<NeighborhoodId> {
 
     private static final int DIGITS = 32;
+    /** The bit that digits and lower-case letters have in ASCII. */
+    private static final int LOWER_CASE = 0x20;
 
     /** Every entity, known to the world or not: what a plain topic filter is interested in. */
     public static final NeighborhoodId EVERYWHERE = new NeighborhoodId("*");
@@ -32,7 +34,8 @@ public record NeighborhoodId(String value) implements Comparable<NeighborhoodId>
         }
         for (int i = 0; i < DIGITS; i++) {
             char c = value.charAt(i);
-            if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) {
+            // no branch on digit or letter, which the processor could not predict
+            if (!HexFormat.isHexDigit(c) || (c & LOWER_CASE) == 0) {
                 return false;
             }
         }

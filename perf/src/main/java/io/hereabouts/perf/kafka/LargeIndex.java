@@ -15,8 +15,10 @@ import io.hereabouts.schemas.record.SliceIds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.apache.kafka.clients.producer.Producer;
@@ -94,12 +96,11 @@ final class LargeIndex {
     }
 
     private Map<Integer, List<String>> draw() {
-        BitSet drawn = new BitSet();
+        Set<Integer> drawn = new HashSet<>();
         Map<Integer, List<String>> slices = new TreeMap<>();
-        while (drawn.cardinality() < size) {
+        while (drawn.size() < size) {
             int e = random.nextInt(entities.length);
-            if (!drawn.get(e)) {
-                drawn.set(e);
+            if (drawn.add(e)) {
                 covered.set(e);
                 slices.computeIfAbsent(partitions[e], p -> new ArrayList<>()).add(entities[e]);
             }

@@ -137,8 +137,8 @@ public final class SustainBenchmark implements AutoCloseable {
     private double bareMillis() {
         long begin = System.nanoTime();
         Map<String, Object> settings = kafka.consumer("perf-bare");
-        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
-        settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 10_000);
+        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 1);
+        settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 500);
         try (Consumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings)) {
             List<TopicPartition> partitions = IntStream.range(0, parameters.partitions())
                     .mapToObj(p -> new TopicPartition(topics.filters(), p))
