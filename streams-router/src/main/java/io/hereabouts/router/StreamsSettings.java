@@ -49,7 +49,8 @@ public final class StreamsSettings {
 
         long session = config.sessionTimeout().toMillis();
         consumer(s, ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, (int) session);
-        consumer(s, ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, (int) Math.max(100, Math.min(3_000, session / 4)));
+        // Only a heartbeat tells a router that it is to take over, so a fail-over takes up to that much longer.
+        consumer(s, ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, (int) Math.max(100, Math.min(500, session / 4)));
         consumer(s, ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 2_000);
         consumer(s, ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
         config.instanceId().ifPresent(id -> consumer(s, ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, id));
