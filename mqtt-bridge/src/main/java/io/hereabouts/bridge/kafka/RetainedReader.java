@@ -283,7 +283,10 @@ public final class RetainedReader implements RetainedDeliveries.Requests, AutoCl
             Set<TopicPartition> all = new HashSet<>(retained);
             all.addAll(next.keySet());
             consumer.assign(all);
-            consumer.seekToBeginning(added);
+            // to Kafka, no partitions mean all of them
+            if (!added.isEmpty()) {
+                consumer.seekToBeginning(added);
+            }
             for (NeighborhoodId neighborhood : wanted) {
                 if (!reading.contains(neighborhood)) {
                     beginnings.put(neighborhood, ends);

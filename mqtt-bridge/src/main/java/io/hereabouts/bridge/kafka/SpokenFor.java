@@ -86,7 +86,10 @@ public final class SpokenFor implements AutoCloseable {
                 added.removeAll(assigned.keySet());
             }
             consumer.assign(next.keySet());
-            consumer.seekToBeginning(added);
+            // to Kafka, no partitions mean all of them
+            if (!added.isEmpty()) {
+                consumer.seekToBeginning(added);
+            }
             assigned.clear();
             assigned.putAll(next);
         }
