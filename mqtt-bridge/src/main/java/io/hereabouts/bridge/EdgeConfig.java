@@ -86,7 +86,7 @@ public record EdgeConfig(
             long retainedBytes) {
 
         /**
-         * In the order of the components: 10 s, 15 s, 2 s, 10 s, 30 s, 1,000, 100,000, 64 MiB, 256 MiB, 16 MiB, 1 MiB,
+         * In the order of the components: 10 s, 15 s, 2 s, 10 s, 25 s, 1,000, 100,000, 64 MiB, 256 MiB, 16 MiB, 1 MiB,
          * 2 MiB, 1,000, 1,000, 64 MiB.
          */
         public static final Limits DEFAULT = new Limits(

@@ -297,7 +297,8 @@ final class EdgeStart {
                 limits.window(),
                 limits.pendingBytes(),
                 config.discardsOldest(),
-                config.keepsSessions() ? Optional.of(new DeliveryBounds.Kept(queue, HANDING)) : Optional.empty());
+                config.keepsSessions() ? Optional.of(new DeliveryBounds.Kept(queue, HANDING)) : Optional.empty(),
+                config.userProperties());
     }
 
     private void restore(Leftovers.Found left, Subscriptions subscriptions, EdgeLoop loop) {

@@ -183,21 +183,45 @@ final class RawMqtt implements Closeable {
         return acknowledgement.length > 2 ? acknowledgement[2] & 0xFF : 0;
     }
 
-    /** Takes a PUBLISH at QoS 2 up to its PUBREL, which it leaves unanswered; returns the packet id. */
-    byte[] receiveUpToPubrel() throws IOException {
+    /** Reads a packet of less than 16 KiB; returns its bytes in all. */
+    int receiveSize() throws IOException {
+        InputStream in = socket.getInputStream();
+        in.skipNBytes(1);
+        int length = length(in);
+        in.skipNBytes(length);
+        return length + (length < 128 ? 2 : 3);
+    }
+
+    /** Reads a PUBLISH at QoS 2; returns its packet id. */
+    byte[] receiveQos2() throws IOException {
         InputStream in = socket.getInputStream();
         if ((in.read() & 0xF6) != QOS_2) {
             throw new IOException("not a PUBLISH at QoS 2");
         }
         byte[] publish = in.readNBytes(length(in));
         int topicLength = ((publish[0] & 0xFF) << 8) | (publish[1] & 0xFF);
-        byte[] packetId = Arrays.copyOfRange(publish, 2 + topicLength, 4 + topicLength);
-        send(PUBREC, packetId);
+        return Arrays.copyOfRange(publish, 2 + topicLength, 4 + topicLength);
+    }
+
+    /** Answers a PUBLISH at QoS 2 with an error, after which no PUBREL is to come. */
+    void refuseQos2() throws IOException {
+        byte[] packetId = receiveQos2();
+        send(PUBREC, new byte[] {packetId[0], packetId[1], (byte) 0x80});
+    }
+
+    /** Takes a PUBLISH at QoS 2 up to its PUBREL, which it leaves unanswered; returns the packet id. */
+    byte[] receiveUpToPubrel() throws IOException {
+        send(PUBREC, receiveQos2());
+        return receivePubrel();
+    }
+
+    /** Reads a PUBREL; returns its packet id. */
+    byte[] receivePubrel() throws IOException {
+        InputStream in = socket.getInputStream();
         if (in.read() != PUBREL) {
             throw new IOException("not a PUBREL");
         }
-        in.readNBytes(length(in));
-        return packetId;
+        return Arrays.copyOf(in.readNBytes(length(in)), 2);
     }
 
     /** Answers a PUBREL. */

@@ -44,31 +44,10 @@ public final class ClientDeliveries {
          * has read all that it has.
          */
         void overflowed(String client);
+
+        /** The broker has copies for a connected client, and has got no further with them for a while. */
+        void stalled(String client);
     }
-
-    /** The queue of the client is full. */
-    public static final String CLIENT_QUEUE_FULL = "client_queue_full";
-
-    /** The broker's own queue was full. */
-    public static final String BROKER_QUEUE = "broker_queue";
-
-    /** QoS 0 for a client that is not connected. */
-    public static final String OFFLINE = "offline";
-
-    /** The session ended first. */
-    public static final String SESSION_ENDED = "session_ended";
-
-    /** The message expired first, here or in the broker's queue. */
-    public static final String EXPIRED = "expired";
-
-    /** The broker had no subscription that it could deliver by. */
-    public static final String NOT_SUBSCRIBED = "not_subscribed";
-
-    /** The client does not take packets of this size. */
-    public static final String PACKET_TOO_LARGE = "packet_too_large";
-
-    /** Another extension of the broker kept it from the client. */
-    public static final String PREVENTED = "prevented";
 
     private final Output output;
     private final DeliveryBounds bounds;
@@ -94,6 +73,7 @@ public final class ClientDeliveries {
     public void connected(String name, long maxPacketBytes, long now) {
         ClientWindows client = client(name);
         client.connected = true;
+        dropped(DropReasons.EXPIRED, client.forgetNotResent(now));
         // a queue that filled up while the client was away does not mean that it is slow
         client.overflowed = client.window(1).inFlight() + client.window(1).waiting() > 0;
         client.maxPacketBytes = maxPacketBytes;
@@ -105,7 +85,7 @@ public final class ClientDeliveries {
         ClientWindows client = clients.get(name);
         if (client != null) {
             client.connected = false;
-            dropped(OFFLINE, messages(client.window(0).clear()));
+            dropped(DropReasons.OFFLINE, messages(client.window(0).clear()));
         }
     }
 
@@ -121,12 +101,12 @@ public final class ClientDeliveries {
         for (Forgotten<Outgoing> each : client.all.get(1).clear()) {
             Outgoing message = each.message();
             if (message.isShared() && !(message.copy().qos() == 2 && each.written())) {
-                output.left(message, SESSION_ENDED, now);
+                output.left(message, DropReasons.SESSION_ENDED, now);
             } else {
-                output.dropped(message, SESSION_ENDED);
+                output.dropped(message, DropReasons.SESSION_ENDED);
             }
         }
-        dropped(SESSION_ENDED, messages(client.all.get(0).clear()));
+        dropped(DropReasons.SESSION_ENDED, messages(client.all.get(0).clear()));
         serve(now);
         endIfDone();
     }
@@ -145,20 +125,20 @@ public final class ClientDeliveries {
         int qos = message.copy().qos();
         ClientWindows client = client(message.copy().client());
         if (qos == 0 && !client.connected) {
-            output.dropped(message, OFFLINE);
+            output.dropped(message, DropReasons.OFFLINE);
             return;
         }
-        if (!client.takes(message)) {
-            output.dropped(message, PACKET_TOO_LARGE);
+        if (!client.takes(message, bounds.names())) {
+            output.dropped(message, DropReasons.PACKET_TOO_LARGE);
             return;
         }
         DeliveryWindow<Outgoing> w = client.window(qos);
-        dropped(EXPIRED, client.forgetExpired(w, message.bytes(), now));
+        dropped(DropReasons.EXPIRED, client.forgetExpired(w, message.bytes(), now));
         List<Outgoing> givenUp = bounds.discardsOldest() ? w.makeRoom(message.bytes()) : List.of();
-        dropped(CLIENT_QUEUE_FULL, givenUp);
+        dropped(DropReasons.CLIENT_QUEUE_FULL, givenUp);
         Offered offered = w.offer(message, message.bytes());
         if (offered == Offered.DROPPED) {
-            output.dropped(message, CLIENT_QUEUE_FULL);
+            output.dropped(message, DropReasons.CLIENT_QUEUE_FULL);
         }
         if ((offered == Offered.DROPPED || !givenUp.isEmpty()) && !message.retained()) {
             overflows(message.copy().client(), client);
@@ -240,9 +220,9 @@ public final class ClientDeliveries {
         Outgoing message = client == null ? null : client.window(qos).done(token);
         if (client != null && message != null) {
             if (message.isShared()) {
-                output.left(message, NOT_SUBSCRIBED, now);
+                output.left(message, DropReasons.NOT_SUBSCRIBED, now);
             } else {
-                output.dropped(message, NOT_SUBSCRIBED);
+                output.dropped(message, DropReasons.NOT_SUBSCRIBED);
             }
             pump(client.window(qos), now);
         }
@@ -251,12 +231,12 @@ public final class ClientDeliveries {
 
     /** Another extension has kept the message from the client after it was reported as written. */
     public void prevented(String name, long token, long now) {
-        left(name, 1, token, PREVENTED, now);
+        left(name, 1, token, DropReasons.PREVENTED, now);
     }
 
     /** The message expired on its way from the broker's queue to the client. */
     public void expired(String name, int qos, long token, long now) {
-        left(name, qos, token, EXPIRED, now);
+        left(name, qos, token, DropReasons.EXPIRED, now);
     }
 
     private void left(String name, int qos, long token, String reason, long now) {
@@ -270,13 +250,16 @@ public final class ClientDeliveries {
 
     /** Looks after clients that seem to be stalled. */
     public void tick(long now) {
-        for (ClientWindows client : clients.values()) {
+        clients.forEach((name, client) -> {
             for (DeliveryWindow<Outgoing> w : client.all) {
                 if (client.stalls(w, now)) {
                     sendOneBeyond(w, now);
+                    if (w.inFlight() > 0) {
+                        output.stalled(name);
+                    }
                 }
             }
-        }
+        });
     }
 
     private void sendOneBeyond(DeliveryWindow<Outgoing> w, long now) {
@@ -341,7 +324,8 @@ public final class ClientDeliveries {
 
     /** Counts messages that the broker must have dropped; it says neither that it drops a message nor why. */
     private void droppedByBroker(List<Outgoing> messages, long now) {
-        messages.forEach(message -> output.dropped(message, message.expiresAt() <= now ? EXPIRED : BROKER_QUEUE));
+        messages.forEach(message ->
+                output.dropped(message, message.expiresAt() <= now ? DropReasons.EXPIRED : DropReasons.BROKER_QUEUE));
     }
 
     private void dropped(String reason, List<Outgoing> messages) {
@@ -383,7 +367,7 @@ public final class ClientDeliveries {
             Outgoing message = ready.message();
             if (message.expiresAt() <= now) {
                 w.done(ready.token());
-                output.dropped(message, EXPIRED);
+                output.dropped(message, DropReasons.EXPIRED);
             } else {
                 output.send(message, ready.token());
                 any = true;

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
 
 /**
@@ -52,8 +53,8 @@ final class ClientWindows {
         return all.get(Math.min(1, qos));
     }
 
-    boolean takes(Outgoing message) {
-        return maxPacketBytes >= LARGEST_PACKET || message.packetBytes() <= maxPacketBytes;
+    boolean takes(Outgoing message, UserPropertyNames names) {
+        return maxPacketBytes >= LARGEST_PACKET || PacketSize.of(message, names) <= maxPacketBytes;
     }
 
     /** Whether the window has made no progress for a while; says so again when as long has passed again. */
@@ -72,6 +73,14 @@ final class ClientWindows {
         }
         w.lookedAt = now;
         return w.forget(waits -> waits.expiresAt() <= now, kept -> kept.expiresAt() <= now - REMOVED_MILLIS);
+    }
+
+    /**
+     * Forgets what an earlier connection left unacknowledged at QoS 1, if it has expired. The broker does not send it
+     * again, and may have removed it without a word. Returns it.
+     */
+    List<Outgoing> forgetNotResent(long now) {
+        return window(1).forgetWritten(message -> message.copy().qos() == 1 && message.expiresAt() <= now);
     }
 
     int inFlight() {

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.Optional;
 
 /**
@@ -9,8 +10,10 @@ import java.util.Optional;
  * @param maxBytes bytes that may wait, QoS 0 apart from QoS 1 and 2
  * @param discardsOldest what is dropped when there is no room: true for the oldest copy, false for the new one
  * @param kept bounds of QoS 1 and 2 where the broker keeps sessions; empty where it does not
+ * @param names of what the edge adds to a copy, which counts against a client's Maximum Packet Size
  */
-public record DeliveryBounds(int window, long maxBytes, boolean discardsOldest, Optional<Kept> kept) {
+public record DeliveryBounds(
+        int window, long maxBytes, boolean discardsOldest, Optional<Kept> kept, UserPropertyNames names) {
 
     /**
      * Bounds of the copies that outlive this process, because the broker keeps them.

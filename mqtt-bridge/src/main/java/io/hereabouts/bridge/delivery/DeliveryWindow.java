@@ -228,6 +228,16 @@ public final class DeliveryWindow<M> {
         return forgotten;
     }
 
+    /** Forgets written messages that will never be acknowledged, and returns them. Written ones are the oldest. */
+    List<M> forgetWritten(Predicate<M> gone) {
+        List<Long> tokens = inFlight.entrySet().stream()
+                .takeWhile(each -> each.getValue().written)
+                .filter(each -> gone.test(each.getValue().message))
+                .map(Map.Entry::getKey)
+                .toList();
+        return tokens.stream().map(token -> Objects.requireNonNull(done(token))).toList();
+    }
+
     private void leaves(Flight<M> flight) {
         inFlightBytes -= flight.bytes;
         unwritten -= flight.written ? 0 : 1;

@@ -119,6 +119,11 @@ final class BrokerServices implements Broker {
         }
     }
 
+    @Override
+    public void remind(String client) {
+        queues.ifPresent(all -> all.remind(client));
+    }
+
     private PublishBuilder copy(Outgoing message, String topic, int qos) {
         PublishBuilder builder =
                 builder(message.publication(), topic, message.expiresAt()).qos(Qos.valueOf(qos));

@@ -15,6 +15,8 @@ import com.hivemq.mqtt.message.mqtt5.MqttUserProperty;
 import com.hivemq.mqtt.message.publish.PUBLISH;
 import com.hivemq.mqtt.message.publish.PUBLISHFactory;
 import com.hivemq.mqtt.services.PublishDistributor;
+import com.hivemq.mqtt.services.PublishDistributorImpl;
+import com.hivemq.persistence.clientqueue.ClientQueuePersistence;
 import io.hereabouts.bridge.delivery.Outgoing;
 import io.hereabouts.schemas.avro.Publication;
 import java.lang.reflect.Field;
@@ -46,12 +48,15 @@ final class ClientQueues {
     private final PublishService service;
     private final Method message;
     private final PublishDistributor distributor;
+    private final ClientQueuePersistence store;
     private volatile @Nullable Shared last;
 
-    private ClientQueues(PublishService service, Method message, PublishDistributor distributor) {
+    private ClientQueues(
+            PublishService service, Method message, PublishDistributor distributor, ClientQueuePersistence store) {
         this.service = service;
         this.message = message;
         this.distributor = distributor;
+        this.store = store;
     }
 
     /**
@@ -63,15 +68,23 @@ final class ClientQueues {
     static ClientQueues open(PublishService service) throws ReflectiveOperationException {
         Method message = PublishServiceImpl.class.getDeclaredMethod("publishToPUBLISH", PublishImpl.class);
         message.setAccessible(true);
-        Field distributor = PublishServiceImpl.class.getDeclaredField("publishDistributor");
-        distributor.setAccessible(true);
-        ClientQueues queues = new ClientQueues(service, message, (PublishDistributor) distributor.get(service));
+        PublishDistributor distributor =
+                (PublishDistributor) field(PublishServiceImpl.class, "publishDistributor", service);
+        ClientQueuePersistence store =
+                (ClientQueuePersistence) field(PublishDistributorImpl.class, "clientQueuePersistence", distributor);
+        ClientQueues queues = new ClientQueues(service, message, distributor, store);
         PUBLISH first = queues.message(
                 Builders.publish().topic("t").payload(ByteBuffer.allocate(1)).build());
         if (with(first, "note").getPublishId() != first.getPublishId()) {
             throw new IllegalStateException("copies of a message have payloads of their own");
         }
         return queues;
+    }
+
+    private static Object field(Class<?> type, String name, Object of) throws ReflectiveOperationException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(of);
     }
 
     private PUBLISH message(Publish publish) {
@@ -120,6 +133,15 @@ final class ClientQueues {
                 },
                 MoreExecutors.directExecutor());
         return taken;
+    }
+
+    /**
+     * Has HiveMQ look into the client's queue. By itself it does so only when a message comes into an empty queue, and
+     * when all that it has sent is acknowledged; a look that finds only expired messages may leave others behind.
+     */
+    void remind(String client) {
+        // HiveMQ reads the session from its store at once, which the caller must not wait for
+        var unused = CompletableFuture.runAsync(() -> store.publishAvailable(client));
     }
 
     private static PUBLISH with(PUBLISH publish, String note) {

@@ -70,6 +70,7 @@ final class DeliveryHandler extends ChannelDuplexHandler {
                 || !restored.isRetain()
                 || restored.getPacketIdentifier() != new PUBACK(1).getPacketIdentifier()
                 || new PUBREC(1).getPacketIdentifier() != 1
+                || new PUBREC(1).getReasonCode().isError()
                 || !new PublishDroppedEvent(publish).getMessage().equals(publish)
                 || !new PublishWithFuture(publish, SettableFuture.create(), false)
                         .getFuture()

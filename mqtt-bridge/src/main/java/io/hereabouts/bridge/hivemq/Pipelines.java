@@ -46,7 +46,7 @@ final class Pipelines {
     }
 
     /**
-     * Puts a handler between HiveMQ's interceptors and its handling of QoS, so that other extensions' interceptors see
+     * Puts handlers between HiveMQ's interceptors and its handling of QoS, so that other extensions' interceptors see
      * what clients see; one where HiveMQ tells of messages that have expired; and one ahead of the interceptors.
      *
      * @param goodbye is told the client's DISCONNECT as soon as it is read
@@ -61,6 +61,7 @@ final class Pipelines {
                             ChannelHandlerNames.INTERCEPTOR_HANDLER,
                             "hereabouts-deliveries",
                             new DeliveryHandler(reports))
+                    .addAfter("hereabouts-deliveries", "hereabouts-qos-2", new Qos2Handler())
                     .addAfter(
                             ChannelHandlerNames.MESSAGE_EXPIRY_HANDLER,
                             "hereabouts-expired",

@@ -17,6 +17,9 @@ public interface Broker {
      */
     CompletionStage<Boolean> deliver(Outgoing message, long token);
 
+    /** Has the broker look into the queue of a client, unless it waits for the client to acknowledge something. */
+    void remind(String client);
+
     /**
      * Hands a message to all that have subscribed to its topic, and retains it if it says so; calls from one thread
      * arrive in order.

@@ -148,6 +148,14 @@ public final class DeliveryOutput implements ClientDeliveries.Output, StatusBoar
         this.sharing = to;
     }
 
+    @Override
+    public void stalled(String client) {
+        Broker to = broker;
+        if (to != null) {
+            to.remind(client);
+        }
+    }
+
     /** Disconnects the client if that is configured. Its session stays, with what waits in it. */
     @Override
     public void overflowed(String client) {

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.loop;
 
 import io.hereabouts.bridge.delivery.ClientDeliveries;
 import io.hereabouts.bridge.delivery.Copy;
+import io.hereabouts.bridge.delivery.DropReasons;
 import io.hereabouts.bridge.delivery.Expansion;
 import io.hereabouts.bridge.delivery.Outgoing;
 import io.hereabouts.bridge.delivery.Staging;
@@ -116,7 +117,7 @@ public final class Sharing {
     void left(Outgoing message, String reason, long now) {
         Group group = message.copy().via().group();
         Publication publication = message.publication();
-        if (reason.equals(ClientDeliveries.SESSION_ENDED) && isAwake(group.handle(), publication.getTopic())) {
+        if (reason.equals(DropReasons.SESSION_ENDED) && isAwake(group.handle(), publication.getTopic())) {
             for (Copy copy : Expansion.expand(
                     subscriptions.table(),
                     new Expansion.Matched(

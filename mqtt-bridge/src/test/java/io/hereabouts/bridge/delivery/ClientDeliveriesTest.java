@@ -7,6 +7,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ class ClientDeliveriesTest {
     private final List<String> left = new ArrayList<>();
     private final List<String> overflowed = new ArrayList<>();
     private final Map<String, Integer> counted = new HashMap<>();
-    private final ClientDeliveries.Output output = new ClientDeliveries.Output() {
+    private final ClientDeliveries.Output output = new SilentOutput() {
         @Override
         public void send(Outgoing message, long token) {
             sent.add(token);
@@ -65,12 +66,20 @@ class ClientDeliveriesTest {
     };
     private final Staging staging = new Staging(MAX_BYTES);
     private final ClientDeliveries deliveries = new ClientDeliveries(
-            output, new DeliveryBounds(WINDOW, MAX_BYTES, false, Optional.empty()), new Staging(2 * MAX_BYTES), 0);
+            output,
+            new DeliveryBounds(WINDOW, MAX_BYTES, false, Optional.empty(), UserPropertyNames.DEFAULT),
+            new Staging(2 * MAX_BYTES),
+            0);
 
     private ClientDeliveries keeping(int queue, int handing, long firstToken) {
         return new ClientDeliveries(
                 output,
-                new DeliveryBounds(WINDOW, MAX_BYTES, false, Optional.of(new DeliveryBounds.Kept(queue, handing))),
+                new DeliveryBounds(
+                        WINDOW,
+                        MAX_BYTES,
+                        false,
+                        Optional.of(new DeliveryBounds.Kept(queue, handing)),
+                        UserPropertyNames.DEFAULT),
                 staging,
                 firstToken);
     }
@@ -103,6 +112,19 @@ class ClientDeliveriesTest {
                 new Subscription.Options(2, false, false, 0, null));
         Outgoing message = message(qos, Long.MAX_VALUE);
         return message.to(new Copy("c", qos, List.of(), List.of(), via));
+    }
+
+    @Test
+    void shouldNotWaitForWhatExpiredUnacknowledgedWhileItsClientWasAway() {
+        deliveries.connected("c", ANY_SIZE, 0);
+        List.of(message(1, 10), message(2, 10), message(1, 30)).forEach(each -> deliveries.offer(each, 0));
+        List.copyOf(sent).forEach(token -> deliveries.written("c", 1, token, 0));
+        deliveries.disconnected("c");
+
+        deliveries.connected("c", ANY_SIZE, 20);
+
+        assertThat(counted).containsOnly(Map.entry("expired 1", 1));
+        assertThat(deliveries.inFlight()).isEqualTo(2);
     }
 
     @Test
@@ -174,7 +196,10 @@ class ClientDeliveriesTest {
 
     private ClientDeliveries discardingOldest(Optional<DeliveryBounds.Kept> kept) {
         return new ClientDeliveries(
-                output, new DeliveryBounds(WINDOW, MAX_BYTES, true, kept), new Staging(2 * MAX_BYTES), 0);
+                output,
+                new DeliveryBounds(WINDOW, MAX_BYTES, true, kept, UserPropertyNames.DEFAULT),
+                new Staging(2 * MAX_BYTES),
+                0);
     }
 
     @Test
@@ -524,7 +549,7 @@ class ClientDeliveriesTest {
 
     @Test
     void shouldDropWhatExpiredOrIsTooLargeOrHasNoSubscription() {
-        deliveries.connected("c", 50, 0);
+        deliveries.connected("c", 40, 0);
         offer(1, 1);
         deliveries.connected("c", ANY_SIZE, 0);
         deliveries.offer(message(1, 10), 10);

@@ -20,4 +20,7 @@ public class SilentOutput implements ClientDeliveries.Output {
 
     @Override
     public void overflowed(String client) {}
+
+    @Override
+    public void stalled(String client) {}
 }

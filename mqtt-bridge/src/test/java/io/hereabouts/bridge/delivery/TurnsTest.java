@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,12 @@ class TurnsTest {
                     sent.add(new Sent(message.copy().client(), token, message.offset()));
                 }
             },
-            new DeliveryBounds(1, 1_000_000, false, Optional.of(new DeliveryBounds.Kept(CROWD, HANDING))),
+            new DeliveryBounds(
+                    1,
+                    1_000_000,
+                    false,
+                    Optional.of(new DeliveryBounds.Kept(CROWD, HANDING)),
+                    UserPropertyNames.DEFAULT),
             new Staging(1_000_000),
             0);
 

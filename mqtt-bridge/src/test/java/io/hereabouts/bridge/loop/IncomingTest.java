@@ -24,6 +24,7 @@ import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
@@ -65,7 +66,7 @@ class IncomingTest {
                         sent.add(message.copy().client() + (message.retained() ? " retained" : ""));
                     }
                 },
-                new DeliveryBounds(10, 10_000, false, Optional.empty()),
+                new DeliveryBounds(10, 10_000, false, Optional.empty(), UserPropertyNames.DEFAULT),
                 staging,
                 0);
         DeliveryOutput output = new DeliveryOutput(Runnable::run, metrics, clock, true, false);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.bridge.delivery.ClientDeliveries;
 import io.hereabouts.bridge.delivery.Copy;
 import io.hereabouts.bridge.delivery.DeliveryBounds;
+import io.hereabouts.bridge.delivery.DropReasons;
 import io.hereabouts.bridge.delivery.Outgoing;
 import io.hereabouts.bridge.delivery.SilentOutput;
 import io.hereabouts.bridge.delivery.Staging;
@@ -20,6 +21,7 @@ import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.HandedOn;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
@@ -53,7 +55,11 @@ class SharingTest {
             EdgeId.of("here"),
             RESTORED,
             subscriptions,
-            new ClientDeliveries(new Offers(), new DeliveryBounds(10, 10_000, false, Optional.empty()), staging, 0),
+            new ClientDeliveries(
+                    new Offers(),
+                    new DeliveryBounds(10, 10_000, false, Optional.empty(), UserPropertyNames.DEFAULT),
+                    staging,
+                    0),
             connected::contains,
             new HandingOn(
                     (qos, entity, publication, header) -> {
@@ -179,7 +185,7 @@ class SharingTest {
         subscriptions.restore(member("d"), 0);
         connected.add("d");
         subscriptions.clientGone("c");
-        sharing.left(copyFor(member("c"), 2), ClientDeliveries.SESSION_ENDED, LATER);
+        sharing.left(copyFor(member("c"), 2), DropReasons.SESSION_ENDED, LATER);
         assertThat(offered).containsExactly("d");
         assertThat(handedOn).isEmpty();
     }
@@ -189,8 +195,8 @@ class SharingTest {
         subscriptions.restore(member("c"), 0);
         subscriptions.restore(member("d"), 0);
         subscriptions.clientGone("c");
-        sharing.left(copyFor(member("c"), 2), ClientDeliveries.SESSION_ENDED, LATER);
-        sharing.left(copyFor(member("c"), HandedOn.MOST), ClientDeliveries.SESSION_ENDED, LATER);
+        sharing.left(copyFor(member("c"), 2), DropReasons.SESSION_ENDED, LATER);
+        sharing.left(copyFor(member("c"), HandedOn.MOST), DropReasons.SESSION_ENDED, LATER);
         assertThat(offered).isEmpty();
         assertThat(handedOn).extracting(HandedOn::times).containsExactly(3);
         assertThat(meters.counter("hereabouts.edge.dropped", "reason", "session_ended", "qos", "1")
@@ -202,7 +208,7 @@ class SharingTest {
     void shouldLetTheRouterDecideWhereTheBrokerDidNotTakeIt() {
         subscriptions.restore(member("c"), 0);
         connected.add("c");
-        sharing.left(copyFor(member("c"), 0), ClientDeliveries.NOT_SUBSCRIBED, LATER);
+        sharing.left(copyFor(member("c"), 0), DropReasons.NOT_SUBSCRIBED, LATER);
         assertThat(offered).isEmpty();
         assertThat(handedOn).hasSize(1);
     }

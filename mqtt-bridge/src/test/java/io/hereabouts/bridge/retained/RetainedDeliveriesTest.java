@@ -14,6 +14,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ class RetainedDeliveriesTest {
                             sent.add(message);
                         }
                     },
-                    new DeliveryBounds(1_000, 1_000_000, false, Optional.empty()),
+                    new DeliveryBounds(1_000, 1_000_000, false, Optional.empty(), UserPropertyNames.DEFAULT),
                     new Staging(0),
                     0),
             new RetainedDeliveries.Requests() {

@@ -1,0 +1,147 @@
+package io.hereabouts.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.bridge.EdgeStack.Client;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Subscribers that do what MQTT 5 allows and few clients do. */
+class UnusualSubscribersIT {
+
+    private static final String ZONE = EdgeStack.descriptor("zone/1");
+    private static final byte[] IN_ZONE = RawMqtt.userProperties(1, "neighborhood", ZONE);
+    private static final byte[] SESSION = {0x11, 0, 0, 0, 60};
+    private static final byte[] SESSION_AND_PACKETS_OF_256 = {0x11, 0, 0, 0, 60, 0x27, 0, 0, 1, 0};
+
+    private final EdgeStack stack = new EdgeStack();
+    private Edge edge;
+    private Client publisher;
+
+    @BeforeEach
+    void start(@TempDir Path folder) {
+        stack.pipeline().define(EdgeStack.neighborhood(ZONE), "x");
+        edge = stack.keeping(folder);
+        publisher = stack.client(edge, "publisher");
+    }
+
+    @AfterEach
+    void stop() {
+        stack.close();
+    }
+
+    @Test
+    void shouldGoOnAfterAMessageOfQos2ThatItsClientRefused() throws IOException {
+        try (RawMqtt reader = reader(SESSION)) {
+            subscribe(reader);
+            publisher.publish("t", MqttQos.EXACTLY_ONCE, "unwanted", "entity", "x");
+            reader.refuseQos2();
+
+            assertGetsMore(reader);
+        }
+    }
+
+    @Test
+    void shouldReleaseAMessageOfQos2ThatIsTooLargeToBeSentAgain() throws IOException {
+        byte[] packetId;
+        try (RawMqtt reader = reader(SESSION)) {
+            subscribe(reader);
+            publisher.publish("t", MqttQos.EXACTLY_ONCE, "large".repeat(100), "entity", "x");
+            packetId = reader.receiveQos2();
+        }
+
+        try (RawMqtt reader = reader(SESSION_AND_PACKETS_OF_256)) {
+            assertThat(reader.receivePubrel()).isEqualTo(packetId);
+            reader.complete(packetId);
+            assertGetsMore(reader);
+        }
+    }
+
+    @Test
+    void shouldGoOnAfterMessagesOfQos0And1ThatExpiredInTheQueue() {
+        try (Client reader = new Client(edge, "reader", /* acknowledges= */ false)) {
+            reader.mqtt.connect();
+            reader.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
+            publisher.publish("t", MqttQos.AT_LEAST_ONCE, "first", "entity", "x");
+            await().until(() -> !reader.received.isEmpty());
+            for (MqttQos qos : List.of(MqttQos.AT_LEAST_ONCE, MqttQos.AT_MOST_ONCE)) {
+                publisher.mqtt.publish(Client.message("t", qos, "short", "entity", "x")
+                        .extend()
+                        .messageExpiryInterval(1)
+                        .build());
+            }
+            publisher.publish("t", MqttQos.AT_MOST_ONCE, "last", "entity", "x");
+            long expired = System.nanoTime() + Duration.ofSeconds(3).toNanos();
+            await().until(() -> System.nanoTime() >= expired);
+
+            reader.received.element().acknowledge();
+
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(reader.payloads()).contains("last"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSendWhatFitsTheMaximumPacketSizeToTheByte(boolean withAllProperties) throws IOException {
+        try (RawMqtt reader = reader(SESSION_AND_PACKETS_OF_256)) {
+            byte[] identifier = withAllProperties ? new byte[] {0x0B, (byte) 0x80, 1} : new byte[0];
+            byte[] properties = ByteBuffer.allocate(IN_ZONE.length + identifier.length)
+                    .put(IN_ZONE)
+                    .put(identifier)
+                    .array();
+            reader.subscribe(properties, "t", withAllProperties ? 1 : 0);
+            assertThat(reader.granted(1)).hasSize(1);
+
+            for (int bytes = 200; bytes > 50; bytes--) {
+                var message = Mqtt5Publish.builder()
+                        .topic("t")
+                        .qos(MqttQos.AT_LEAST_ONCE)
+                        .payload(new byte[bytes])
+                        .userProperties(EdgeStack.properties("entity", "x", "unit", "°C"));
+                if (withAllProperties) {
+                    message = message.contentType("text")
+                            .responseTopic("r")
+                            .correlationData(new byte[3])
+                            .messageExpiryInterval(600)
+                            .payloadFormatIndicator(Mqtt5PayloadFormatIndicator.UTF_8);
+                }
+                var unused = publisher.async.publish(message.build());
+            }
+
+            assertThat(reader.receiveSize()).isEqualTo(256);
+            assertThat(stack.count("hereabouts.edge.dropped"))
+                    .isEqualTo(stack.count("hereabouts.edge.dropped", "reason", "packet_too_large"));
+        }
+    }
+
+    private RawMqtt reader(byte[] properties) throws IOException {
+        RawMqtt reader = new RawMqtt(edge.port(), "127.0.0.1");
+        reader.connect(new byte[] {'r'}, "", "", properties, /* cleanStart= */ false);
+        assertThat(reader.reason()).isZero();
+        return reader;
+    }
+
+    private static void subscribe(RawMqtt reader) throws IOException {
+        reader.subscribe(IN_ZONE, "t", 2);
+        assertThat(reader.granted(1)).containsExactly(2);
+    }
+
+    private void assertGetsMore(RawMqtt reader) throws IOException {
+        publisher.publish("t", MqttQos.EXACTLY_ONCE, "more", "entity", "x");
+        reader.complete(reader.receiveUpToPubrel());
+    }
+}
