@@ -72,25 +72,51 @@ class UnusualSubscribersIT {
 
     @Test
     void shouldGoOnAfterMessagesOfQos0And1ThatExpiredInTheQueue() {
-        try (Client reader = new Client(edge, "reader", /* acknowledges= */ false)) {
-            reader.mqtt.connect();
-            reader.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
-            publisher.publish("t", MqttQos.AT_LEAST_ONCE, "first", "entity", "x");
-            await().until(() -> !reader.received.isEmpty());
+        try (Client reader = holdingUpItsQueue()) {
             for (MqttQos qos : List.of(MqttQos.AT_LEAST_ONCE, MqttQos.AT_MOST_ONCE)) {
-                publisher.mqtt.publish(Client.message("t", qos, "short", "entity", "x")
-                        .extend()
-                        .messageExpiryInterval(1)
-                        .build());
+                publishExpiring(qos, "short", 1);
             }
             publisher.publish("t", MqttQos.AT_MOST_ONCE, "last", "entity", "x");
-            long expired = System.nanoTime() + Duration.ofSeconds(3).toNanos();
-            await().until(() -> System.nanoTime() >= expired);
+            letExpire();
 
             reader.received.element().acknowledge();
 
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(reader.payloads()).contains("last"));
+        }
+    }
+
+    @Test
+    void shouldLetMessagesExpireWhileTheyWaitForTheReceiveMaximum() {
+        try (Client reader = holdingUpItsQueue()) {
+            publishExpiring(MqttQos.AT_LEAST_ONCE, "second", 600);
+            publishExpiring(MqttQos.AT_LEAST_ONCE, "short", 3);
+            publishExpiring(MqttQos.AT_LEAST_ONCE, "long", 600);
+            awaitRead();
+            reader.received.remove().acknowledge();
+            await().until(() -> !reader.received.isEmpty());
+            letExpire();
+
+            reader.received.remove().acknowledge();
+
+            await().untilAsserted(() -> assertThat(reader.payloads()).containsExactly("long"));
+            assertThat(reader.received.element().getMessageExpiryInterval().orElseThrow())
+                    .isBetween(500L, 597L);
+            await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "expired") == 1);
+        }
+    }
+
+    @Test
+    void shouldKeepMoreOfQos0ForASlowClientThanHiveMqWould() {
+        try (Client reader = holdingUpItsQueue()) {
+            for (int i = 0; i < 40; i++) {
+                publisher.publish("t", MqttQos.AT_MOST_ONCE, "x".repeat(200_000), "entity", "x");
+            }
+            awaitRead();
+
+            reader.received.remove().acknowledge();
+
+            await().untilAsserted(() -> assertThat(reader.received.size()).isEqualTo(40));
         }
     }
 
@@ -126,6 +152,40 @@ class UnusualSubscribersIT {
             assertThat(stack.count("hereabouts.edge.dropped"))
                     .isEqualTo(stack.count("hereabouts.edge.dropped", "reason", "packet_too_large"));
         }
+    }
+
+    /** A client that takes one message at a time, and has yet to acknowledge the first. */
+    private Client holdingUpItsQueue() {
+        Client reader = new Client(edge, "reader", /* acknowledges= */ false);
+        reader.mqtt
+                .connectWith()
+                .restrictions()
+                .receiveMaximum(1)
+                .applyRestrictions()
+                .send();
+        reader.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
+        publisher.subscribe("marker", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
+        publisher.publish("t", MqttQos.AT_LEAST_ONCE, "first", "entity", "x");
+        await().until(() -> !reader.received.isEmpty());
+        return reader;
+    }
+
+    /** Waits until the edge has read from Kafka what was published. */
+    private void awaitRead() {
+        publisher.publish("marker", MqttQos.AT_LEAST_ONCE, "", "entity", "x");
+        await().until(() -> !publisher.received.isEmpty());
+    }
+
+    private void publishExpiring(MqttQos qos, String payload, int seconds) {
+        publisher.mqtt.publish(Client.message("t", qos, payload, "entity", "x")
+                .extend()
+                .messageExpiryInterval(seconds)
+                .build());
+    }
+
+    private static void letExpire() {
+        long expired = System.nanoTime() + Duration.ofSeconds(3).toNanos();
+        await().until(() -> System.nanoTime() >= expired);
     }
 
     private RawMqtt reader(byte[] properties) throws IOException {

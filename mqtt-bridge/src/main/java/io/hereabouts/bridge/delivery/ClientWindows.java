@@ -12,6 +12,9 @@ final class ClientWindows {
     /** MQTT's limit: such a client takes anything. */
     static final long LARGEST_PACKET = 268_435_460L;
 
+    /** HiveMQ drops QoS 0 beyond 5 MiB for a client, and reckons with more for a message than the edge does. */
+    private static final long QOS_0_BYTES = 3L << 20;
+
     /** For a queue that the broker bounds. */
     private static final int UNBOUNDED = 1 << 30;
 
@@ -36,7 +39,7 @@ final class ClientWindows {
 
     ClientWindows(DeliveryBounds bounds, Staging staging, Turns turns, long lastToken) {
         DeliveryWindow<Outgoing> qos0 =
-                DeliveryWindow.waitingHere(bounds.window(), bounds.maxBytes(), lastToken, staging);
+                DeliveryWindow.waitingHere(bounds.window(), QOS_0_BYTES, bounds.maxBytes(), lastToken, staging);
         DeliveryWindow<Outgoing> others = bounds.kept()
                 .map(kept -> DeliveryWindow.waitingThere(
                         bounds.discardsOldest() ? UNBOUNDED : kept.queue(),
@@ -45,7 +48,8 @@ final class ClientWindows {
                         Outgoing::noted,
                         staging,
                         turns))
-                .orElseGet(() -> DeliveryWindow.waitingHere(bounds.window(), bounds.maxBytes(), lastToken, staging));
+                .orElseGet(() -> DeliveryWindow.waitingHere(
+                        bounds.window(), Long.MAX_VALUE, bounds.maxBytes(), lastToken, staging));
         all = List.of(qos0, others);
     }
 

@@ -58,14 +58,8 @@ public final class DeliveryWindow<M> {
     /** A message that may be handed to the broker now, under this token. */
     public record Ready<M>(long token, M message) {}
 
-    /**
-     * How much there may be.
-     *
-     * @param window how many may be with the broker, at least 1
-     * @param maxBytes how many bytes may wait
-     * @param all whether {@code window} and {@code maxBytes} bound everything, including what is with the broker
-     */
-    private record Bounds(int window, long maxBytes, boolean all) {}
+    /** @param all whether {@code window} and {@code maxBytes} bound everything, including what is with the broker */
+    private record Bounds(int window, long windowBytes, long maxBytes, boolean all) {}
 
     private final Bounds bounds;
     private final UnaryOperator<M> noted;
@@ -105,13 +99,15 @@ public final class DeliveryWindow<M> {
      * A window for a broker that keeps nothing: what has no room there waits here.
      *
      * @param window how many may be with the broker, at least 1
+     * @param windowBytes the broker gets no more once it has so many bytes
      * @param maxBytes how many bytes may wait
      * @param lastToken tokens grow from here
      * @param staging shared by all clients; no more waits than it leaves free
      */
-    static <M> DeliveryWindow<M> waitingHere(int window, long maxBytes, long lastToken, Staging staging) {
+    static <M> DeliveryWindow<M> waitingHere(
+            int window, long windowBytes, long maxBytes, long lastToken, Staging staging) {
         return new DeliveryWindow<>(
-                new Bounds(window, maxBytes, false),
+                new Bounds(window, windowBytes, maxBytes, false),
                 lastToken,
                 UnaryOperator.identity(),
                 staging::waitsUnkept,
@@ -133,7 +129,7 @@ public final class DeliveryWindow<M> {
     static <M> DeliveryWindow<M> waitingThere(
             int queue, long maxBytes, long lastToken, UnaryOperator<M> noted, Staging staging, Turns turns) {
         return new DeliveryWindow<>(
-                new Bounds(queue, maxBytes, true),
+                new Bounds(queue, Long.MAX_VALUE, maxBytes, true),
                 lastToken,
                 noted,
                 staging::waits,
@@ -148,7 +144,7 @@ public final class DeliveryWindow<M> {
 
     /** A new message. If the answer is {@link Offered#SEND}, {@link #takeReady} has it. */
     public Offered offer(M message, long bytes) {
-        boolean mayGo = oneBeyond || (inFlight.size() < bounds.window() && (!bounds.all() || fits(bytes)));
+        boolean mayGo = oneBeyond || (isOpen() && (!bounds.all() || fits(bytes)));
         boolean free = waiting.isEmpty() && mayGo;
         if (!free && !fits(bytes)) {
             return Offered.DROPPED;
@@ -260,8 +256,7 @@ public final class DeliveryWindow<M> {
     /** What may go to the broker now, in order; only the oldest message where clients take turns. */
     public List<Ready<M>> takeReady() {
         // where clients take turns, only messages wait that were within the bounds when they were offered
-        boolean one = bounds.all() || (oneBeyond && inFlight.size() >= bounds.window());
-        return take(one ? inFlight.size() + 1 : bounds.window());
+        return take(bounds.all() || oneBeyond ? 1 : 0);
     }
 
     /**
@@ -271,12 +266,16 @@ public final class DeliveryWindow<M> {
      */
     public List<Ready<M>> takeOneBeyond() {
         oneBeyond = waiting.isEmpty() && !inFlight.isEmpty();
-        return bounds.all() ? List.of() : take(Math.max(bounds.window(), inFlight.size()) + 1);
+        return bounds.all() ? List.of() : take(1);
     }
 
-    private List<Ready<M>> take(int limit) {
+    private boolean isOpen() {
+        return inFlight.size() < bounds.window() && inFlightBytes < bounds.windowBytes();
+    }
+
+    private List<Ready<M>> take(int atLeast) {
         List<Ready<M>> ready = new ArrayList<>(1);
-        while (inFlight.size() < limit) {
+        while (ready.size() < atLeast || (!bounds.all() && isOpen())) {
             Waiting<M> next = waiting.poll();
             if (next == null) {
                 break;

@@ -5,6 +5,8 @@ import io.hereabouts.schemas.avro.Publication;
 /** When a publication is no longer to be delivered. No state. */
 public final class Expiry {
 
+    private static final long LONGEST_SECONDS = 0xFFFF_FFFFL;
+
     private Expiry() {}
 
     /**
@@ -21,5 +23,13 @@ public final class Expiry {
         }
         long from = publication.getEdge().isEmpty() ? appendedAt : publication.getEventTime();
         return from + seconds * 1_000;
+    }
+
+    /**
+     * The Message Expiry Interval of a message that is sent now: seconds, rounded up, at least 1. No more than MQTT can
+     * express, even if the clock of the edge that took it was ahead.
+     */
+    public static long interval(long expiresAt, long now) {
+        return Math.min(LONGEST_SECONDS, Math.max(1, (expiresAt - now + 999) / 1_000));
     }
 }

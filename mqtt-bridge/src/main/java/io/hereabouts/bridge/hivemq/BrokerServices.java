@@ -15,6 +15,7 @@ import com.hivemq.extension.sdk.api.services.publish.RetainedMessageStore;
 import com.hivemq.extension.sdk.api.services.session.ClientService;
 import com.hivemq.extension.sdk.api.services.subscription.SubscriptionStore;
 import com.hivemq.extension.sdk.api.services.subscription.TopicSubscription;
+import io.hereabouts.bridge.delivery.Expiry;
 import io.hereabouts.bridge.delivery.Outgoing;
 import io.hereabouts.bridge.loop.Broker;
 import io.hereabouts.bridge.subscription.BrokerSubscription;
@@ -98,7 +99,9 @@ final class BrokerServices implements Broker {
      */
     @Override
     public CompletionStage<Boolean> deliver(Outgoing message, long token) {
-        String note = new DeliveryNote(token, message.copy().subscriptionIdentifiers(), message.retain()).text();
+        String note = new DeliveryNote(
+                        token, message.copy().subscriptionIdentifiers(), message.retain(), message.expiresAt())
+                .text();
         String client = message.copy().client();
         Publication p = message.publication();
         try {
@@ -141,7 +144,7 @@ final class BrokerServices implements Broker {
         PublishBuilder builder =
                 Builders.publish().topic(topic).payload(p.getPayload().duplicate());
         if (expiresAt != Long.MAX_VALUE) {
-            builder.messageExpiryInterval(Math.max(1, (expiresAt - clock.millis() + 999) / 1_000));
+            builder.messageExpiryInterval(Expiry.interval(expiresAt, clock.millis()));
         }
         Integer format = p.getPayloadFormatIndicator();
         if (format != null) {

@@ -13,10 +13,12 @@ import com.hivemq.mqtt.message.publish.PUBLISH;
 import com.hivemq.mqtt.message.publish.PUBLISHFactory;
 import com.hivemq.mqtt.message.publish.PublishWithFuture;
 import com.hivemq.mqtt.message.pubrec.PUBREC;
+import io.hereabouts.bridge.delivery.Expiry;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,9 +44,11 @@ final class DeliveryHandler extends ChannelDuplexHandler {
     }
 
     private final Reports reports;
+    private final Clock clock;
 
-    DeliveryHandler(Reports reports) {
+    DeliveryHandler(Reports reports, Clock clock) {
         this.reports = reports;
+        this.clock = clock;
     }
 
     /**
@@ -62,10 +66,10 @@ final class DeliveryHandler extends ChannelDuplexHandler {
                 .withOnwardQos(QoS.AT_LEAST_ONCE)
                 .withPayload(new byte[0])
                 .withPacketIdentifier(1)
-                .withUserProperties(Mqtt5UserProperties.of(ImmutableList.of(
-                        new MqttUserProperty(DeliveryNote.PROPERTY, new DeliveryNote(1, List.of(2), true).text()))))
+                .withUserProperties(Mqtt5UserProperties.of(ImmutableList.of(new MqttUserProperty(
+                        DeliveryNote.PROPERTY, new DeliveryNote(1, List.of(2), true, 1_000).text()))))
                 .build();
-        PUBLISH restored = restored(publish, noteIn(publish).orElseThrow());
+        PUBLISH restored = restored(publish, noteIn(publish).flatMap(DeliveryNote::parse), 0);
         if (!restored.getTopic().equals("t")
                 || !restored.isRetain()
                 || restored.getPacketIdentifier() != new PUBACK(1).getPacketIdentifier()
@@ -86,22 +90,37 @@ final class DeliveryHandler extends ChannelDuplexHandler {
             ctx.write(message, promise);
             return;
         }
-        PUBLISH restored = publish;
-        try {
-            Optional<String> text = noteIn(publish);
-            if (text.isPresent()) {
-                restored = restored(publish, text.get());
-                DeliveryNote.parse(text.get())
-                        .ifPresent(note ->
-                                reports.written(note, publish.getQoS().getQosNumber(), publish.getPacketIdentifier()));
-            }
-        } catch (RuntimeException | LinkageError e) {
-            reports.failed(e);
+        Optional<PUBLISH> forClient = forClient(publish);
+        if (forClient.isPresent()) {
+            ctx.write(forClient.get(), promise);
+        } else {
             promise.setSuccess();
             ctx.fireUserEventTriggered(new PublishDroppedEvent(publish));
-            return;
         }
-        ctx.write(restored, promise);
+    }
+
+    /** Reports what becomes of the message, and returns it as the client is to get it, if it is to get it. */
+    private Optional<PUBLISH> forClient(PUBLISH publish) {
+        try {
+            Optional<String> text = noteIn(publish);
+            if (text.isEmpty()) {
+                return Optional.of(publish);
+            }
+            Optional<DeliveryNote> noted = DeliveryNote.parse(text.get());
+            int qos = publish.getQoS().getQosNumber();
+            long now = clock.millis();
+            // HiveMQ looks at the expiry before a message waits for the client's Receive Maximum, not after that
+            if (noted.isPresent() && noted.get().expiresAt() <= now && !(qos == 2 && publish.isDuplicateDelivery())) {
+                reports.expired(noted.get(), qos);
+                return Optional.empty();
+            }
+            PUBLISH restored = restored(publish, noted, now);
+            noted.ifPresent(note -> reports.written(note, qos, publish.getPacketIdentifier()));
+            return Optional.of(restored);
+        } catch (RuntimeException | LinkageError e) {
+            reports.failed(e);
+            return Optional.empty();
+        }
     }
 
     /** The delivery note in the message; empty if the message is not from the edge. */
@@ -115,7 +134,7 @@ final class DeliveryHandler extends ChannelDuplexHandler {
         return Optional.empty();
     }
 
-    private static PUBLISH restored(PUBLISH publish, String text) {
+    private static PUBLISH restored(PUBLISH publish, Optional<DeliveryNote> noted, long now) {
         ImmutableList.Builder<MqttUserProperty> left = ImmutableList.builder();
         for (MqttUserProperty property : publish.getUserProperties().asList()) {
             if (!property.getName().equals(DeliveryNote.PROPERTY)) {
@@ -126,9 +145,11 @@ final class DeliveryHandler extends ChannelDuplexHandler {
                 .fromPublish(publish)
                 .withTopic(HiddenTopics.restore(publish.getTopic()))
                 .withUserProperties(Mqtt5UserProperties.of(left.build()));
-        DeliveryNote.parse(text).ifPresent(note -> builder.withSubscriptionIdentifiers(
-                        ImmutableIntArray.copyOf(note.subscriptionIdentifiers()))
-                .withRetain(note.retain()));
+        noted.ifPresent(
+                note -> builder.withSubscriptionIdentifiers(ImmutableIntArray.copyOf(note.subscriptionIdentifiers()))
+                        .withRetain(note.retain()));
+        noted.filter(note -> note.expiresAt() != Long.MAX_VALUE)
+                .ifPresent(note -> builder.withMessageExpiryInterval(Expiry.interval(note.expiresAt(), now)));
         return builder.build();
     }
 

@@ -12,17 +12,19 @@ import java.util.stream.Collectors;
  * @param token identifies the message in its client's delivery window
  * @param subscriptionIdentifiers to be set on the PUBLISH
  * @param retain to be set on the PUBLISH
+ * @param expiresAt milliseconds since 1970, or {@link Long#MAX_VALUE}
  */
-record DeliveryNote(long token, List<Integer> subscriptionIdentifiers, boolean retain) {
+record DeliveryNote(long token, List<Integer> subscriptionIdentifiers, boolean retain, long expiresAt) {
 
     private static final char RETAIN = 'r';
+    private static final String EXPIRES = "@";
 
     /** The name of the user property; stripped from all that clients send. */
     static final String PROPERTY = "$hereabouts";
 
     String text() {
         return (retain ? RETAIN : "")
-                + (token + ";")
+                + (token + (expiresAt == Long.MAX_VALUE ? "" : EXPIRES + expiresAt) + ";")
                 + subscriptionIdentifiers.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
@@ -33,7 +35,9 @@ record DeliveryNote(long token, List<Integer> subscriptionIdentifiers, boolean r
         }
         try {
             boolean retain = text.charAt(0) == RETAIN;
-            long token = Long.parseLong(text, retain ? 1 : 0, semicolon, 10);
+            int expires = text.lastIndexOf(EXPIRES, semicolon);
+            long token = Long.parseLong(text, retain ? 1 : 0, expires < 0 ? semicolon : expires, 10);
+            long expiresAt = expires < 0 ? Long.MAX_VALUE : Long.parseLong(text, expires + 1, semicolon, 10);
             List<Integer> identifiers = new ArrayList<>(2);
             int at = semicolon + 1;
             while (at < text.length()) {
@@ -42,7 +46,7 @@ record DeliveryNote(long token, List<Integer> subscriptionIdentifiers, boolean r
                 identifiers.add(Integer.parseInt(text, at, end, 10));
                 at = end + 1;
             }
-            return Optional.of(new DeliveryNote(token, identifiers, retain));
+            return Optional.of(new DeliveryNote(token, identifiers, retain, expiresAt));
         } catch (NumberFormatException e) {
             return Optional.empty();
         }

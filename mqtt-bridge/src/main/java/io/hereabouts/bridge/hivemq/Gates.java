@@ -150,7 +150,7 @@ final class Gates {
         DeliveryGate deliveries = new DeliveryGate(bridge, connection);
         if (pipelines.isPresent()) {
             try {
-                pipelines.get().add(information, deliveries, goodbye);
+                pipelines.get().add(information, deliveries, goodbye, bridge.clock());
                 return;
             } catch (ReflectiveOperationException | RuntimeException e) {
                 LOG.warn("HiveMQ's pipeline of {} is not as those of 2025.5: {}", connection.client, e.toString());

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.lang.reflect.Field;
+import java.time.Clock;
 import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 
@@ -52,7 +53,11 @@ final class Pipelines {
      * @param goodbye is told the client's DISCONNECT as soon as it is read
      * @throws ReflectiveOperationException if this is another HiveMQ; so does RuntimeException
      */
-    void add(ConnectionInformation connection, DeliveryHandler.Reports reports, Consumer<DisconnectPacket> goodbye)
+    void add(
+            ConnectionInformation connection,
+            DeliveryHandler.Reports reports,
+            Consumer<DisconnectPacket> goodbye,
+            Clock clock)
             throws ReflectiveOperationException {
         Channel of = of(connection);
         try {
@@ -60,7 +65,7 @@ final class Pipelines {
                     .addAfter(
                             ChannelHandlerNames.INTERCEPTOR_HANDLER,
                             "hereabouts-deliveries",
-                            new DeliveryHandler(reports))
+                            new DeliveryHandler(reports, clock))
                     .addAfter("hereabouts-deliveries", "hereabouts-qos-2", new Qos2Handler())
                     .addAfter(
                             ChannelHandlerNames.MESSAGE_EXPIRY_HANDLER,

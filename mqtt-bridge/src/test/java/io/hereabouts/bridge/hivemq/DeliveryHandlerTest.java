@@ -15,6 +15,7 @@ import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,35 +27,37 @@ class DeliveryHandlerTest {
     private final List<Object> events = new ArrayList<>();
     private boolean fails;
     private final EmbeddedChannel channel = new EmbeddedChannel(
-            new DeliveryHandler(new DeliveryHandler.Reports() {
-                @Override
-                public void written(DeliveryNote note, int qos, int packetId) {
-                    if (fails) {
-                        throw new IllegalStateException("a bug");
-                    }
-                    told.add("written " + note.token() + " qos " + qos + " id " + packetId);
-                }
+            new DeliveryHandler(
+                    new DeliveryHandler.Reports() {
+                        @Override
+                        public void written(DeliveryNote note, int qos, int packetId) {
+                            if (fails) {
+                                throw new IllegalStateException("a bug");
+                            }
+                            told.add("written " + note.token() + " qos " + qos + " id " + packetId);
+                        }
 
-                @Override
-                public void acknowledged(int packetId) {
-                    told.add("acknowledged " + packetId);
-                }
+                        @Override
+                        public void acknowledged(int packetId) {
+                            told.add("acknowledged " + packetId);
+                        }
 
-                @Override
-                public void prevented(int packetId) {
-                    told.add("prevented " + packetId);
-                }
+                        @Override
+                        public void prevented(int packetId) {
+                            told.add("prevented " + packetId);
+                        }
 
-                @Override
-                public void expired(DeliveryNote note, int qos) {
-                    told.add("expired " + note.token() + " qos " + qos);
-                }
+                        @Override
+                        public void expired(DeliveryNote note, int qos) {
+                            told.add("expired " + note.token() + " qos " + qos);
+                        }
 
-                @Override
-                public void failed(Throwable why) {
-                    told.add("failed: " + why.getMessage());
-                }
-            }),
+                        @Override
+                        public void failed(Throwable why) {
+                            told.add("failed: " + why.getMessage());
+                        }
+                    },
+                    Clock.systemUTC()),
             new ChannelInboundHandlerAdapter() {
                 @Override
                 public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
@@ -86,7 +89,10 @@ class DeliveryHandlerTest {
         MqttUserProperty second = new MqttUserProperty("k", "2");
 
         channel.writeOutbound(publish(
-                HiddenTopics.hide("c", "n", "t/1"), first, note(new DeliveryNote(5, List.of(3, 4), true)), second));
+                HiddenTopics.hide("c", "n", "t/1"),
+                first,
+                note(new DeliveryNote(5, List.of(3, 4), true, Long.MAX_VALUE)),
+                second));
 
         PUBLISH written = channel.readOutbound();
         assertThat(written.getTopic()).isEqualTo("t/1");
@@ -137,7 +143,8 @@ class DeliveryHandlerTest {
     @Test
     void shouldLetHivemqGoOnAfterAMessageThatFails() {
         fails = true;
-        PUBLISH publish = publish(HiddenTopics.hide("c", "n", "t"), note(new DeliveryNote(5, List.of(), false)));
+        PUBLISH publish =
+                publish(HiddenTopics.hide("c", "n", "t"), note(new DeliveryNote(5, List.of(), false, Long.MAX_VALUE)));
 
         channel.writeOutbound(publish);
 
