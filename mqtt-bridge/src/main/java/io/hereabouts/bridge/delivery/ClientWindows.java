@@ -84,7 +84,9 @@ final class ClientWindows {
      * again, and may have removed it without a word. Returns it.
      */
     List<Outgoing> forgetNotResent(long now) {
-        return window(1).forgetWritten(message -> message.copy().qos() == 1 && message.expiresAt() <= now);
+        return window(1)
+                .forgetWritten(message ->
+                        Expiry.isTooLate(message.expiresAt(), message.copy().qos(), /* sentBefore= */ true, now));
     }
 
     int inFlight() {

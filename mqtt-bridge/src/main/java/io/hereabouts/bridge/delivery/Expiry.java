@@ -25,6 +25,11 @@ public final class Expiry {
         return from + seconds * 1_000;
     }
 
+    /** Whether it is too late to send a message. Never for one of QoS 2 that was sent before (MQTT 5.0 §4.3.3). */
+    public static boolean isTooLate(long expiresAt, int qos, boolean sentBefore, long now) {
+        return expiresAt <= now && !(qos == 2 && sentBefore);
+    }
+
     /**
      * The Message Expiry Interval of a message that is sent now: seconds, rounded up, at least 1. No more than MQTT can
      * express, even if the clock of the edge that took it was ahead.

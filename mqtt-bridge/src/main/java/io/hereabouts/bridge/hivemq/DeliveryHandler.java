@@ -110,7 +110,8 @@ final class DeliveryHandler extends ChannelDuplexHandler {
             int qos = publish.getQoS().getQosNumber();
             long now = clock.millis();
             // HiveMQ looks at the expiry before a message waits for the client's Receive Maximum, not after that
-            if (noted.isPresent() && noted.get().expiresAt() <= now && !(qos == 2 && publish.isDuplicateDelivery())) {
+            if (noted.isPresent()
+                    && Expiry.isTooLate(noted.get().expiresAt(), qos, publish.isDuplicateDelivery(), now)) {
                 reports.expired(noted.get(), qos);
                 return Optional.empty();
             }
