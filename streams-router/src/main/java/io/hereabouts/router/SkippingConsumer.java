@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -50,6 +51,15 @@ class SkippingConsumer extends KafkaConsumer<byte[], byte[]> {
             }
             return skip(gap.offsetOutOfRangePartitions());
         }
+    }
+
+    /**
+     * Always leaves the group. Kafka Streams would let a thread that has died stay in it, and nobody would route its
+     * partitions until the session timeout is over.
+     */
+    @Override
+    public void close(CloseOptions options) {
+        super.close(options.withGroupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
     }
 
     private ConsumerRecords<byte[], byte[]> skip(Map<TopicPartition, Long> positions) {

@@ -303,9 +303,9 @@ class RouterIT {
             for (String car : cars) {
                 publisher.publishNow(car, "a", car);
             }
-            // Kafka waits so long for the thread that died
+            // Kafka would wait so long for a dead thread that had not left its group
             RouterConfig config = RouterConfig.builder(kafka, topics)
-                    .sessionTimeout(Duration.ofSeconds(2))
+                    .sessionTimeout(SOON.multipliedBy(4))
                     .build();
             try (Router router = Router.launch(config, meters, troubled)) {
                 e1.await("all", SOON, () -> e1.book().received().size() == cars.size());
