@@ -9,7 +9,8 @@ import java.util.List;
  * @param qos the lower of the publication's and the highest of the matching subscriptions'
  * @param neighborhoodIds of the matching subscriptions, as the client named them
  * @param subscriptionIdentifiers of the matching subscriptions
- * @param via the matching subscription with the highest QoS, by which the broker is to deliver
+ * @param via the matching subscription with the highest QoS, by which the broker is to deliver; of several, one with
+ *     Retain As Published
  */
 public record Copy(
         String client, int qos, List<String> neighborhoodIds, List<Integer> subscriptionIdentifiers, Subscription via) {

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.share.Rendezvous;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,9 @@ public final class Expansion {
      * @param publisher client id of the publisher; empty if it did not come over MQTT, so that No Local concerns nobody
      */
     public record Matched(List<Long> handles, String entity, String topic, int qos, String publisher) {}
+
+    private static final Comparator<Subscription.Options> ASKS_FOR_MORE =
+            Comparator.comparingInt(Subscription.Options::qos).thenComparing(Subscription.Options::retainAsPublished);
 
     private Expansion() {}
 
@@ -76,7 +80,7 @@ public final class Expansion {
         List<String> ids = new ArrayList<>(subscriptions.size());
         List<Integer> identifiers = new ArrayList<>(subscriptions.size());
         for (Subscription subscription : subscriptions) {
-            if (subscription.options().qos() > via.options().qos()) {
+            if (ASKS_FOR_MORE.compare(subscription.options(), via.options()) > 0) {
                 via = subscription;
             }
             if (!subscription.isPlain() && !ids.contains(subscription.id())) {

@@ -92,6 +92,20 @@ class ExpansionTest {
     }
 
     @Test
+    void shouldRetainAsPublishedIfAnySubscriptionOfTheHighestQosAsksForIt() {
+        table.put(subscription("c", "a/+", "without", A, 1, false, null));
+        table.put(new Subscription(
+                "c", TopicFilter.parse("a/#"), "with", B, "", new Subscription.Options(1, false, true, 0, null)));
+
+        assertThat(share("e", client -> true, A.handle(), B.handle()))
+                .extracting(copy -> copy.via().id())
+                .containsExactly("with");
+        assertThat(share("e", client -> true, B.handle(), A.handle()))
+                .extracting(copy -> copy.via().id())
+                .containsExactly("with");
+    }
+
+    @Test
     void shouldTakeAnotherNeighborhoodForAnotherGroup() {
         member("c", "g", "a", A, 1, null);
         member("d", "g", "b", B, 1, null);
