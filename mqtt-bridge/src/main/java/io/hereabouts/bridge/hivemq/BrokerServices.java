@@ -124,7 +124,10 @@ final class BrokerServices implements Broker {
 
     @Override
     public void remind(String client) {
-        queues.ifPresent(all -> all.remind(client));
+        queues.ifPresent(all -> all.remind(client).exceptionally(failure -> {
+            LOG.warn("HiveMQ does not look into the queue of {}: {}", client, failure.toString());
+            return null;
+        }));
     }
 
     private PublishBuilder copy(Outgoing message, String topic, int qos) {
@@ -233,6 +236,18 @@ final class BrokerServices implements Broker {
     @Override
     public CompletionStage<Boolean> disconnect(String client, int reasonCode, String reason) {
         return clients.disconnectClient(client, false, ReasonCodes.disconnect(reasonCode), reason);
+    }
+
+    /** Completes when all clients that are connected now are disconnected. */
+    CompletionStage<Void> disconnectAll(int reasonCode, String reason) {
+        List<CompletableFuture<?>> all = new ArrayList<>();
+        return clients.iterateAllClients((context, session) -> {
+                    if (session.isConnected()) {
+                        all.add(disconnect(session.getClientIdentifier(), reasonCode, reason)
+                                .toCompletableFuture());
+                    }
+                })
+                .thenCompose(done -> CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0])));
     }
 
     @Override

@@ -139,9 +139,9 @@ final class ClientQueues {
      * Has HiveMQ look into the client's queue. By itself it does so only when a message comes into an empty queue, and
      * when all that it has sent is acknowledged; a look that finds only expired messages may leave others behind.
      */
-    void remind(String client) {
+    CompletableFuture<Void> remind(String client) {
         // HiveMQ reads the session from its store at once, which the caller must not wait for
-        var unused = CompletableFuture.runAsync(() -> store.publishAvailable(client));
+        return CompletableFuture.runAsync(() -> store.publishAvailable(client));
     }
 
     private static PUBLISH with(PUBLISH publish, String note) {

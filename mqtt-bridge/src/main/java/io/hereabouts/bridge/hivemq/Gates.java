@@ -7,6 +7,7 @@ import com.hivemq.extension.sdk.api.services.Services;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
 final class Gates {
 
     private static final Logger LOG = LoggerFactory.getLogger(Gates.class);
-    private static final Duration COMPARED = Duration.ofMinutes(5);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final int ADMINISTRATIVE_ACTION = 0x98;
 
     private final Bridge bridge;
     private final Optional<Pipelines> pipelines;
@@ -79,7 +81,8 @@ final class Gates {
                 admitting,
                 wills,
                 bridge.access().map(access -> new Admissions(bridge, broker, access, wills)));
-        compare(broker);
+        // a HiveMQ that is starting lets no client in before this method has returned
+        await(bridge.comparison().compareAtRest(broker), "say what is subscribed");
         bridge.retainedMessages().ifPresent(retained -> retained.begin(broker));
         connects.start();
         Services.interceptorRegistry().setConnectInboundInterceptorProvider(in -> connects);
@@ -99,21 +102,21 @@ final class Gates {
                 follow(connection, in.getConnectionInformation(), context, said -> connects.goodbye(connection, said));
             }
         });
+        // in one that was running, earlier connections have no gates: what they published would not reach Kafka
+        await(
+                broker.disconnectAll(ADMINISTRATIVE_ACTION, "the edge has started anew: connect again"),
+                "disconnect its clients");
         return broker;
     }
 
-    /**
-     * Repairs differences between HiveMQ's subscriptions and the edge's. HiveMQ lets no client in before this has
-     * returned.
-     */
-    private void compare(BrokerServices broker) {
+    private static void await(CompletionStage<Void> done, String task) {
         try {
-            bridge.comparison().compareAtRest(broker).toCompletableFuture().get(COMPARED.toSeconds(), TimeUnit.SECONDS);
+            done.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException("HiveMQ does not say what is subscribed: " + e, e);
+            throw new IllegalStateException("HiveMQ does not " + task + ": " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while comparing subscriptions", e);
+            throw new IllegalStateException("interrupted while waiting for HiveMQ to " + task, e);
         }
     }
 
