@@ -25,6 +25,7 @@ class UnusualSubscribersIT {
     private static final String ZONE = EdgeStack.descriptor("zone/1");
     private static final byte[] IN_ZONE = RawMqtt.userProperties(1, "neighborhood", ZONE);
     private static final byte[] SESSION = {0x11, 0, 0, 0, 60};
+    private static final byte[] SESSION_AND_ONE_AT_A_TIME = {0x11, 0, 0, 0, 60, 0x21, 0, 1};
     private static final byte[] SESSION_AND_PACKETS_OF_256 = {0x11, 0, 0, 0, 60, 0x27, 0, 0, 1, 0};
 
     private final EdgeStack stack = new EdgeStack();
@@ -77,7 +78,7 @@ class UnusualSubscribersIT {
                 publishExpiring(qos, "short", 1);
             }
             publisher.publish("t", MqttQos.AT_MOST_ONCE, "last", "entity", "x");
-            letExpire();
+            letExpire(3);
 
             reader.received.element().acknowledge();
 
@@ -95,13 +96,39 @@ class UnusualSubscribersIT {
             awaitRead();
             reader.received.remove().acknowledge();
             await().until(() -> !reader.received.isEmpty());
-            letExpire();
+            letExpire(3);
 
             reader.received.remove().acknowledge();
 
             await().untilAsserted(() -> assertThat(reader.payloads()).containsExactly("long"));
             assertThat(reader.received.element().getMessageExpiryInterval().orElseThrow())
                     .isBetween(500L, 597L);
+            await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "expired") == 1);
+        }
+    }
+
+    @Test
+    void shouldLetOnlyThoseOfQos2ExpireThatAnEarlierConnectionWasNotSent() throws IOException {
+        publisher.subscribe("marker", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
+        byte[] sent;
+        try (RawMqtt reader = reader(SESSION_AND_ONE_AT_A_TIME)) {
+            subscribe(reader);
+            publisher.publish("t", MqttQos.EXACTLY_ONCE, "first", "entity", "x");
+            byte[] first = reader.receiveUpToPubrel();
+            publishExpiring(MqttQos.EXACTLY_ONCE, "sent", 6);
+            publishExpiring(MqttQos.EXACTLY_ONCE, "not sent", 6);
+            publishExpiring(MqttQos.EXACTLY_ONCE, "large".repeat(200), 600);
+            awaitRead();
+            reader.complete(first);
+            sent = reader.receiveQos2();
+        }
+        letExpire(6);
+
+        try (RawMqtt reader = reader(SESSION_AND_ONE_AT_A_TIME)) {
+            assertThat(reader.receiveUpToPubrel()).isEqualTo(sent);
+            reader.complete(sent);
+
+            assertThat(reader.receiveSize()).isGreaterThan(1_000);
             await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "expired") == 1);
         }
     }
@@ -183,8 +210,8 @@ class UnusualSubscribersIT {
                 .build());
     }
 
-    private static void letExpire() {
-        long expired = System.nanoTime() + Duration.ofSeconds(3).toNanos();
+    private static void letExpire(int seconds) {
+        long expired = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
         await().until(() -> System.nanoTime() >= expired);
     }
 

@@ -171,10 +171,17 @@ public final class ClientDeliveries {
             output.handedOver(written.message(), now);
         }
         droppedByBroker(written.passedOver(), now);
-        if (qos == 0 && w.done(token) != null) {
+        if (qos > 0) {
+            client.lastWritten = Math.max(client.lastWritten, token);
+        } else if (w.done(token) != null) {
             output.delivered(0);
         }
         pump(w, now);
+    }
+
+    /** No copy of QoS 1 or 2 with a higher token has been written to this client, which is connected. */
+    public long lastWritten(String name) {
+        return client(name).lastWritten;
     }
 
     /** The broker has taken a message of QoS 1 or 2, and keeps it. */

@@ -203,6 +203,7 @@ final class ConnectGate
                             newSession,
                             connection.maxPacketBytes,
                             bridge.clock().millis());
+            connection.writtenBefore = bridge.state().deliveries().lastWritten(connection.client);
         });
     }
 

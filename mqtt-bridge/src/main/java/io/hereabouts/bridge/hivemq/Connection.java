@@ -69,6 +69,9 @@ final class Connection {
     /** QoS 1 and QoS 2 messages of ours that the client has not acknowledged, packet id to token. */
     final Map<Integer, Long> unacknowledged = new ConcurrentHashMap<>();
 
+    /** No copy of QoS 1 or 2 with a higher token was written to an earlier connection. Set by the edge's thread. */
+    volatile long writtenBefore = Long.MAX_VALUE;
+
     /** The address of the client, for the audit log. */
     final String address;
 

@@ -57,6 +57,11 @@ final class DeliveryGate
     }
 
     @Override
+    public boolean mayHaveBeenWritten(DeliveryNote note) {
+        return note.token() <= connection.writtenBefore;
+    }
+
+    @Override
     public void failed(Throwable why) {
         LOG.error("PUBLISH to {} failed", connection.client, why);
     }

@@ -30,6 +30,9 @@ final class DeliveryHandler extends ChannelDuplexHandler {
         /** The message with this note is about to be written. */
         void written(DeliveryNote note, int qos, int packetId);
 
+        /** Whether an earlier connection of the client may have got the message with this note. */
+        boolean mayHaveBeenWritten(DeliveryNote note);
+
         /** The client has taken the message, or said that it does not want it. */
         void acknowledged(int packetId);
 
@@ -109,6 +112,10 @@ final class DeliveryHandler extends ChannelDuplexHandler {
             Optional<DeliveryNote> noted = DeliveryNote.parse(text.get());
             int qos = publish.getQoS().getQosNumber();
             long now = clock.millis();
+            if (noted.isPresent() && !reports.mayHaveBeenWritten(noted.get())) {
+                // to HiveMQ what has only waited for an earlier connection's Receive Maximum is a repeat, too
+                publish.setDuplicateDelivery(false);
+            }
             // HiveMQ looks at the expiry before a message waits for the client's Receive Maximum, not after that
             if (noted.isPresent()
                     && Expiry.isTooLate(noted.get().expiresAt(), qos, publish.isDuplicateDelivery(), now)) {

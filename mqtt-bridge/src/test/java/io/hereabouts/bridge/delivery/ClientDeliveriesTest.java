@@ -128,6 +128,20 @@ class ClientDeliveriesTest {
     }
 
     @Test
+    void shouldTakeAllOfAnEarlierRunForWrittenAndOfItsOwnOnlyWhatWas() {
+        ClientDeliveries later = keeping(WINDOW, 100, 1_000);
+        later.connected("c", ANY_SIZE, 0);
+        List.of(0, 0, 2, 2).forEach(qos -> later.offer(message(qos, Long.MAX_VALUE), 0));
+
+        later.written("c", 2, 7, 0);
+        assertThat(later.lastWritten("c")).isEqualTo(1_000);
+
+        later.written("c", 2, 1_001, 0);
+        later.written("c", 0, 1_002, 0);
+        assertThat(later.lastWritten("c")).isEqualTo(1_001);
+    }
+
+    @Test
     void shouldLeaveToOtherMembersWhatOneDidNotAcknowledge() {
         deliveries.connected("c", ANY_SIZE, 0);
         deliveries.offer(shared(2), 0);

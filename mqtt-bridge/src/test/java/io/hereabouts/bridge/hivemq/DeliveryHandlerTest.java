@@ -53,6 +53,11 @@ class DeliveryHandlerTest {
                         }
 
                         @Override
+                        public boolean mayHaveBeenWritten(DeliveryNote note) {
+                            return true;
+                        }
+
+                        @Override
                         public void failed(Throwable why) {
                             told.add("failed: " + why.getMessage());
                         }
