@@ -126,6 +126,9 @@ class UnusualSubscribersIT {
 
         try (RawMqtt reader = reader(SESSION_AND_ONE_AT_A_TIME)) {
             assertThat(reader.receiveUpToPubrel()).isEqualTo(sent);
+            assertThat(edge.client("r"))
+                    .as("the edge's thread has got to this connection")
+                    .isPresent();
             reader.complete(sent);
 
             assertThat(reader.receiveSize()).isGreaterThan(1_000);

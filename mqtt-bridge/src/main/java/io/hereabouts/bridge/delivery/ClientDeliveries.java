@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,17 +172,16 @@ public final class ClientDeliveries {
             output.handedOver(written.message(), now);
         }
         droppedByBroker(written.passedOver(), now);
-        if (qos > 0) {
-            client.lastWritten = Math.max(client.lastWritten, token);
-        } else if (w.done(token) != null) {
+        if (qos == 0 && w.done(token) != null) {
             output.delivered(0);
         }
         pump(w, now);
     }
 
-    /** No copy of QoS 1 or 2 with a higher token has been written to this client, which is connected. */
-    public long lastWritten(String name) {
-        return client(name).lastWritten;
+    /** Tells on any thread whether a token is that of a copy of QoS 1 or 2 that has not been written as of now. */
+    public LongPredicate unwritten(String name) {
+        ClientWindows client = clients.get(name);
+        return client == null ? token -> false : client.window(1).unwritten();
     }
 
     /** The broker has taken a message of QoS 1 or 2, and keeps it. */

@@ -37,9 +37,6 @@ final class ClientWindows {
     /** The turn of the copy that was queued last; see {@link Turns}. */
     long turn = -1;
 
-    /** The highest token of QoS 1 or 2 that may have been written to the client, as all of an earlier run may. */
-    long lastWritten;
-
     ClientWindows(DeliveryBounds bounds, Staging staging, Turns turns, long lastToken) {
         DeliveryWindow<Outgoing> qos0 =
                 DeliveryWindow.waitingHere(bounds.window(), QOS_0_BYTES, bounds.maxBytes(), lastToken, staging);
@@ -54,7 +51,6 @@ final class ClientWindows {
                 .orElseGet(() -> DeliveryWindow.waitingHere(
                         bounds.window(), Long.MAX_VALUE, bounds.maxBytes(), lastToken, staging));
         all = List.of(qos0, others);
-        lastWritten = lastToken;
     }
 
     DeliveryWindow<Outgoing> window(int qos) {

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -382,9 +383,15 @@ public final class DeliveryWindow<M> {
         return waiting.size();
     }
 
-    /** Bytes that are with the broker. */
-    public long inFlightBytes() {
-        return inFlightBytes;
+    /** The tokens that the broker has now and has not written. It writes in order, so they are the last ones. */
+    LongPredicate unwritten() {
+        long last = lastToken;
+        long first = inFlight.entrySet().stream()
+                .filter(each -> !each.getValue().written)
+                .mapToLong(Map.Entry::getKey)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+        return token -> first <= token && token <= last;
     }
 
     /** Bytes that wait. */

@@ -39,7 +39,6 @@ final class Admissions {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SWEEP = Duration.ofSeconds(30);
-    private static final int ADMINISTRATIVE_ACTION = 0x98;
     private static final int BAD_USER_NAME_OR_PASSWORD = 0x86;
     private static final int CONNECTION_RATE_EXCEEDED = 0x9F;
     private static final int MAXIMUM_CONNECT_TIME = 0xA0;
@@ -251,7 +250,7 @@ final class Admissions {
         if (now.equals(connection.rights())) {
             return;
         }
-        int code = now.isEmpty() ? NOT_AUTHORIZED : ADMINISTRATIVE_ACTION;
+        int code = now.isEmpty() ? NOT_AUTHORIZED : ReasonCodes.ADMINISTRATIVE_ACTION;
         String text = now.isEmpty() ? "not admitted any more" : "the client's rights have changed, connect again";
         bridge.metrics().refused("connection", now.isEmpty() ? "not_admitted" : "other_rights");
         bridge.audit()

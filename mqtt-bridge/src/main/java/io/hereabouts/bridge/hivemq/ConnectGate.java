@@ -203,7 +203,7 @@ final class ConnectGate
                             newSession,
                             connection.maxPacketBytes,
                             bridge.clock().millis());
-            connection.writtenBefore = bridge.state().deliveries().lastWritten(connection.client);
+            connection.unwritten = bridge.state().deliveries().unwritten(connection.client);
         });
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,8 +70,8 @@ final class Connection {
     /** QoS 1 and QoS 2 messages of ours that the client has not acknowledged, packet id to token. */
     final Map<Integer, Long> unacknowledged = new ConcurrentHashMap<>();
 
-    /** No copy of QoS 1 or 2 with a higher token was written to an earlier connection. Set by the edge's thread. */
-    volatile long writtenBefore = Long.MAX_VALUE;
+    /** Tokens of copies that are known not to have been written to an earlier connection. Set by the edge's thread. */
+    volatile LongPredicate unwritten = token -> false;
 
     /** The address of the client, for the audit log. */
     final String address;

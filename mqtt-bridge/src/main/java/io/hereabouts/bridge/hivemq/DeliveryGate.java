@@ -57,8 +57,8 @@ final class DeliveryGate
     }
 
     @Override
-    public boolean mayHaveBeenWritten(DeliveryNote note) {
-        return note.token() <= connection.writtenBefore;
+    public boolean isUnwritten(DeliveryNote note) {
+        return connection.unwritten.test(note.token());
     }
 
     @Override

@@ -30,8 +30,8 @@ final class DeliveryHandler extends ChannelDuplexHandler {
         /** The message with this note is about to be written. */
         void written(DeliveryNote note, int qos, int packetId);
 
-        /** Whether an earlier connection of the client may have got the message with this note. */
-        boolean mayHaveBeenWritten(DeliveryNote note);
+        /** Whether it is known that no earlier connection of the client got the message with this note. */
+        boolean isUnwritten(DeliveryNote note);
 
         /** The client has taken the message, or said that it does not want it. */
         void acknowledged(int packetId);
@@ -72,8 +72,10 @@ final class DeliveryHandler extends ChannelDuplexHandler {
                 .withUserProperties(Mqtt5UserProperties.of(ImmutableList.of(new MqttUserProperty(
                         DeliveryNote.PROPERTY, new DeliveryNote(1, List.of(2), true, 1_000).text()))))
                 .build();
+        publish.setDuplicateDelivery(false);
         PUBLISH restored = restored(publish, noteIn(publish).flatMap(DeliveryNote::parse), 0);
         if (!restored.getTopic().equals("t")
+                || restored.isDuplicateDelivery()
                 || !restored.isRetain()
                 || restored.getPacketIdentifier() != new PUBACK(1).getPacketIdentifier()
                 || new PUBREC(1).getPacketIdentifier() != 1
@@ -112,8 +114,9 @@ final class DeliveryHandler extends ChannelDuplexHandler {
             Optional<DeliveryNote> noted = DeliveryNote.parse(text.get());
             int qos = publish.getQoS().getQosNumber();
             long now = clock.millis();
-            if (noted.isPresent() && !reports.mayHaveBeenWritten(noted.get())) {
-                // to HiveMQ what has only waited for an earlier connection's Receive Maximum is a repeat, too
+            if (noted.isPresent() && reports.isUnwritten(noted.get())) {
+                // To HiveMQ what has only waited for an earlier connection's Receive Maximum is a repeat, too.
+                // Changed in place, because Qos2Handler looks at this very message if it is dropped.
                 publish.setDuplicateDelivery(false);
             }
             // HiveMQ looks at the expiry before a message waits for the client's Receive Maximum, not after that

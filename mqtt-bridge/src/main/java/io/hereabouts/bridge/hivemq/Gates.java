@@ -21,7 +21,6 @@ final class Gates {
 
     private static final Logger LOG = LoggerFactory.getLogger(Gates.class);
     private static final Duration PATIENCE = Duration.ofMinutes(5);
-    private static final int ADMINISTRATIVE_ACTION = 0x98;
 
     private final Bridge bridge;
     private final Optional<Pipelines> pipelines;
@@ -104,7 +103,7 @@ final class Gates {
         });
         // in one that was running, earlier connections have no gates: what they published would not reach Kafka
         await(
-                broker.disconnectAll(ADMINISTRATIVE_ACTION, "the edge has started anew: connect again"),
+                broker.disconnectAll(ReasonCodes.ADMINISTRATIVE_ACTION, "the edge has started anew: connect again"),
                 "disconnect its clients");
         return broker;
     }

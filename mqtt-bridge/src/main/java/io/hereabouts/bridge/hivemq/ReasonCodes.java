@@ -8,6 +8,8 @@ import com.hivemq.extension.sdk.api.packets.subscribe.SubackReasonCode;
 /** MQTT 5 reason codes as HiveMQ's SDK names them; a code that a packet may not carry becomes "unspecified". */
 final class ReasonCodes {
 
+    static final int ADMINISTRATIVE_ACTION = 0x98;
+
     private ReasonCodes() {}
 
     static AckReasonCode ack(int code) {
@@ -55,7 +57,7 @@ final class ReasonCodes {
             case 0x8E -> DisconnectReasonCode.SESSION_TAKEN_OVER;
             case 0x95 -> DisconnectReasonCode.PACKET_TOO_LARGE;
             case 0x97 -> DisconnectReasonCode.QUOTA_EXCEEDED;
-            case 0x98 -> DisconnectReasonCode.ADMINISTRATIVE_ACTION;
+            case ADMINISTRATIVE_ACTION -> DisconnectReasonCode.ADMINISTRATIVE_ACTION;
             case 0x9A -> DisconnectReasonCode.RETAIN_NOT_SUPPORTED;
             case 0xA0 -> DisconnectReasonCode.MAXIMUM_CONNECT_TIME;
             default -> DisconnectReasonCode.UNSPECIFIED_ERROR;

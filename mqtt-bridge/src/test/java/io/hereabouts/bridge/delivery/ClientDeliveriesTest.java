@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 
 class ClientDeliveriesTest {
@@ -128,17 +129,15 @@ class ClientDeliveriesTest {
     }
 
     @Test
-    void shouldTakeAllOfAnEarlierRunForWrittenAndOfItsOwnOnlyWhatWas() {
-        ClientDeliveries later = keeping(WINDOW, 100, 1_000);
+    void shouldKnowOnlyOfItsOwnCopiesThatTheyWereNotWritten() {
+        ClientDeliveries later = keeping(10, 100, 1_000);
         later.connected("c", ANY_SIZE, 0);
-        List.of(0, 0, 2, 2).forEach(qos -> later.offer(message(qos, Long.MAX_VALUE), 0));
-
-        later.written("c", 2, 7, 0);
-        assertThat(later.lastWritten("c")).isEqualTo(1_000);
-
+        List.of(2, 2, 1).forEach(qos -> later.offer(message(qos, Long.MAX_VALUE), 0));
         later.written("c", 2, 1_001, 0);
-        later.written("c", 0, 1_002, 0);
-        assertThat(later.lastWritten("c")).isEqualTo(1_001);
+
+        LongPredicate unwritten = later.unwritten("c");
+
+        assertThat(unwritten).accepts(1_002, 1_003).rejects(7, 1_001, 5_000);
     }
 
     @Test

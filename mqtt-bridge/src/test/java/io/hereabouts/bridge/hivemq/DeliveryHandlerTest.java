@@ -19,6 +19,8 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** With HiveMQ's own messages. */
 class DeliveryHandlerTest {
@@ -53,8 +55,8 @@ class DeliveryHandlerTest {
                         }
 
                         @Override
-                        public boolean mayHaveBeenWritten(DeliveryNote note) {
-                            return true;
+                        public boolean isUnwritten(DeliveryNote note) {
+                            return note.token() > 5;
                         }
 
                         @Override
@@ -109,6 +111,17 @@ class DeliveryHandlerTest {
         assertThat(written.getMessageExpiryInterval()).isEqualTo(60);
         assertThat(written.getContentType()).isEqualTo("text/plain");
         assertThat(told).containsExactly("written 5 qos 1 id 9");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, true", "6, false"})
+    void shouldSetDupOnlyOnWhatMayHaveBeenWritten(long token, boolean dup) {
+        PUBLISH again = publish("t", note(new DeliveryNote(token, List.of(), false, Long.MAX_VALUE)));
+        again.setDuplicateDelivery(true);
+
+        channel.writeOutbound(again);
+
+        assertThat(channel.<PUBLISH>readOutbound().isDuplicateDelivery()).isEqualTo(dup);
     }
 
     @Test
