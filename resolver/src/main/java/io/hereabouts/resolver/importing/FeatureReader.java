@@ -49,7 +49,7 @@ public final class FeatureReader implements Closeable {
             return new Feature.Skipped(raw.position(), id, problem.reason());
         }
         Geometry geometry = raw.geometry();
-        if (problem != null || geometry == null) {
+        if (geometry == null) {
             String reason = problem == null ? "no geometry" : problem.reason();
             boolean incomplete = problem != null && problem.kind() == RawFeature.Kind.INCOMPLETE;
             return new Feature.Bad(raw.position(), id, incomplete, reason);
@@ -69,6 +69,10 @@ public final class FeatureReader implements Closeable {
         if (categories.isEmpty()) {
             return new Feature.Skipped(raw.position(), id, "no category");
         }
+        RawFeature.Problem repaired = raw.problem();
+        if (repaired != null && !rules.repair()) {
+            return bad(raw, id, repaired.reason());
+        }
         AdmittedGeometry admitted = AdmittedGeometry.of(geometry, rules.repair());
         PhysicalEntity entity = new PhysicalEntity(
                 EntityId.of(id),
@@ -82,7 +86,8 @@ public final class FeatureReader implements Closeable {
         if (repeated && rules.repeatedIds() == RepeatedIds.REFUSE) {
             return bad(raw, id, "id was there before");
         }
-        return new Feature.Entity(raw.position(), entity, admitted.repaired(), repeated);
+        return new Feature.Entity(
+                raw.position(), entity, repaired == null ? admitted.repaired() : repaired.reason(), repeated);
     }
 
     private static Feature.Bad bad(RawFeature raw, @Nullable String id, String reason) {

@@ -13,8 +13,8 @@ import org.locationtech.jts.geom.Geometry;
  * @param position where in the file, for people
  * @param id the feature's own id, if it has one
  * @param properties as text; a list of texts is one text with line feeds between them
- * @param geometry null if there is a {@code problem}
- * @param problem why there is no geometry, or null
+ * @param geometry null if there is a {@code problem}, unless that is {@link Kind#REPAIRED}
+ * @param problem what is wrong with the feature, or null
  */
 public record RawFeature(
         String position,
@@ -27,7 +27,7 @@ public record RawFeature(
     public static final String LIST = JsonProperties.LIST;
 
     /**
-     * Why a feature has no geometry.
+     * What is wrong with a feature.
      *
      * @param reason in words
      */
@@ -37,6 +37,8 @@ public record RawFeature(
     public enum Kind {
         /** The feature's form is wrong. */
         BAD,
+        /** The feature's form is wrong, and its geometry is what a repair makes of it. */
+        REPAIRED,
         /** Something that the feature refers to is not in the file. */
         INCOMPLETE,
         /** The rules leave the feature out, so nobody looked at its geometry. */

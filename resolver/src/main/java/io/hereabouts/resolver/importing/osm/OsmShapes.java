@@ -69,7 +69,12 @@ final class OsmShapes {
             return RawFeature.without(Kind.INCOMPLETE, relation.position(), name, relation.tags(), reason);
         }
         try {
-            return RawFeature.of(relation.position(), name, relation.tags(), rings.polygons());
+            Rings.Area area = rings.area();
+            Coordinate at = area.crossing();
+            RawFeature.Problem problem = at == null
+                    ? null
+                    : new RawFeature.Problem(Kind.REPAIRED, "Self-intersection at " + at.x + " " + at.y);
+            return new RawFeature(relation.position(), name, relation.tags(), area.polygons(), problem);
         } catch (IllegalArgumentException e) {
             return RawFeature.without(
                     Kind.BAD, relation.position(), name, relation.tags(), String.valueOf(e.getMessage()));

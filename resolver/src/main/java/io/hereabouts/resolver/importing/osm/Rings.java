@@ -2,10 +2,19 @@ package io.hereabouts.resolver.importing.osm;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryFactory;
 import org.locationtech.jts.geom.LineSegment;
+import org.locationtech.jts.geom.LineString;
+import org.locationtech.jts.geom.PrecisionModel;
+import org.locationtech.jts.noding.MCIndexNoder;
+import org.locationtech.jts.noding.Noder;
+import org.locationtech.jts.noding.SegmentIntersectionDetector;
+import org.locationtech.jts.noding.SegmentString;
+import org.locationtech.jts.noding.SegmentStringUtil;
+import org.locationtech.jts.noding.snapround.SnapRoundingNoder;
 import org.locationtech.jts.operation.polygonize.Polygonizer;
 
 /**
@@ -16,6 +25,8 @@ import org.locationtech.jts.operation.polygonize.Polygonizer;
  * @see <a href="https://wiki.openstreetmap.org/wiki/Relation:multipolygon">Multipolygon relations</a>
  */
 final class Rings {
+
+    private static final PrecisionModel OSM_GRID = new PrecisionModel(1e7);
 
     private final GeometryFactory factory;
     private final Set<LineSegment> segments = new LinkedHashSet<>();
@@ -48,21 +59,55 @@ final class Rings {
     }
 
     /**
-     * The polygon or polygons. They are in normal form, because the polygonizer begins rings anywhere and reading a
-     * file twice should give the same. They may still be invalid where rings cross each other.
+     * What the rings enclose.
      *
-     * @throws IllegalArgumentException if the lines do not close to rings; the message names a place
+     * @param polygons in normal form, because the polygonizer begins rings anywhere and reading a file twice should
+     *     give the same
+     * @param crossing a place at which two sides cross, which makes the rings invalid; null if there is none
      */
-    Geometry polygons() {
+    record Area(Geometry polygons, @Nullable Coordinate crossing) {}
+
+    /** @throws IllegalArgumentException if the lines do not close to rings; the message names a place */
+    Area area() {
         if (!openEnds.isEmpty()) {
             Coordinate at = openEnds.iterator().next();
             throw new IllegalArgumentException(
                     "rings are not closed: " + openEnds.size() + " open ends, one at " + at.x + " " + at.y);
         }
-        Polygonizer polygonizer = new Polygonizer(true);
-        for (LineSegment segment : segments) {
-            polygonizer.add(factory.createLineString(new Coordinate[] {segment.p0, segment.p1}));
+        Geometry sides = sides();
+        if (sides.isSimple()) {
+            return new Area(polygons(sides), null);
         }
+        // of sides that meet anywhere but at their ends the polygonizer leaves out rings, or never returns
+        return new Area(polygons(noded(sides)), crossing(sides));
+    }
+
+    private Geometry sides() {
+        return factory.createMultiLineString(
+                segments.stream().map(segment -> segment.toGeometry(factory)).toArray(LineString[]::new));
+    }
+
+    /** The same sides, cut where they meet. */
+    private Geometry noded(Geometry sides) {
+        Noder noder = new SnapRoundingNoder(OSM_GRID);
+        noder.computeNodes(SegmentStringUtil.extractNodedSegmentStrings(sides));
+        Rings cut = new Rings(factory);
+        for (Object piece : noder.getNodedSubstrings()) {
+            cut.add(((SegmentString) piece).getCoordinates());
+        }
+        return cut.sides();
+    }
+
+    private static @Nullable Coordinate crossing(Geometry sides) {
+        SegmentIntersectionDetector detector = new SegmentIntersectionDetector();
+        detector.setFindProper(true);
+        new MCIndexNoder(detector).computeNodes(SegmentStringUtil.extractNodedSegmentStrings(sides));
+        return detector.hasProperIntersection() ? detector.getIntersection() : null;
+    }
+
+    private static Geometry polygons(Geometry sides) {
+        Polygonizer polygonizer = new Polygonizer(true);
+        polygonizer.add(sides);
         return polygonizer.getGeometry().norm();
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.resolver.importing.osm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import crosby.binary.file.CompressFlags;
 import io.hereabouts.model.entity.Category;
@@ -22,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +48,7 @@ final class OsmPbfFileTest {
         "12 4 2",
         "13 4 4",
         "14 2 4",
+        "15 5 0",
         "22 6 2",
         "23 6 4",
         "31 2.5 2.5",
@@ -133,6 +137,8 @@ final class OsmPbfFileTest {
                 "outer:1,outer:2,inner:4,inner:5 | POLYGON ((0 0, 10 0, 10 10, 0 10, 0 0), (2 2, 4 2, 6 2, 6 4, 4 4, 2 4, 2 2))",
                 // a hole that touches the shell in a point
                 "outer:1,outer:2,inner:8 | POLYGON ((0 0, 10 0, 10 10, 0 10, 0 0), (0 0, 4 2, 4 4, 0 0))",
+                // the same where the shell has no node
+                "outer:1,outer:2,inner:12 | POLYGON ((0 0, 5 0, 10 0, 10 10, 0 10, 0 0), (5 0, 6 2, 4 2, 5 0))",
                 // two shells, apart, touching in a point
                 "outer:1,outer:2,outer:7 | MULTIPOLYGON (((0 0, 10 0, 10 10, 0 10, 0 0)), ((20 0, 30 0, 30 10, 20 10, 20 0)))",
                 "outer:1,outer:2,outer:9 | MULTIPOLYGON (((0 0, 10 0, 10 10, 0 10, 0 0)), ((10 10, 20 10, 30 10, 20 0, 10 10)))",
@@ -152,6 +158,38 @@ final class OsmPbfFileTest {
                 .as("%s", forest.geometry())
                 .isTrue();
         assertThat(forest.geometry().getGeometryType()).isEqualTo(geometry(wkt).getGeometryType());
+    }
+
+    @ParameterizedTest
+    @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+    @CsvSource({
+        // a bow tie of 50: alone, beside a square of 100, with a hole of 0.25
+        "outer:20, 50",
+        "'outer:20,outer:7', 150",
+        "'outer:20,inner:21', 49.75",
+        // a shell that crosses itself on both sides of a hole
+        "'outer:22,inner:23', 32.5"
+    })
+    void shouldRefuseOrRepairRingsThatCross(String members, double area) throws Exception {
+        try (TestPbf pbf = town()) {
+            pbf.denseNodes(
+                            "51 1 4",
+                            "52 2 4",
+                            "53 1 4.5",
+                            "61 8 5",
+                            "62 2 5",
+                            "63 2 -5",
+                            "64 8 -5",
+                            "65 5 1",
+                            "66 5 -1")
+                    .ways("20 1,3,2,4,1", "21 51,52,53,51", "22 1,61,62,2,63,64,1", "23 1,65,2,66,1")
+                    .relations("100 " + members + " type=multipolygon landuse=forest");
+        }
+        assertThat(read().problems()).singleElement().asString().startsWith("relation/100: Self-intersection at 5.0 ");
+
+        ImportRules repairing = new ImportRules(OSM.ids(), OSM.categories(), OSM.repeatedIds(), true);
+        ReadFile repaired = ReadFile.of(new OsmPbfFile(file, repairing));
+        assertThat(repaired.entity("relation/100").geometry().getArea()).isCloseTo(area, within(1e-6));
     }
 
     @Test
@@ -231,7 +269,7 @@ final class OsmPbfFileTest {
         assertThat(OsmPbfFile.isPbf(file)).isFalse();
     }
 
-    /** 1 and 2 (or 3) are a square; 4, 5, 6, 7: squares; 8 touches 1; 9 touches 2; 10 misses a node; 11 crosses 1. */
+    /** 1 and 2 (or 3) are a square; 4, 5, 6, 7: squares; 8 and 12 touch 1; 9 touches 2; 10 misses a node; 11 crosses 1. */
     private TestPbf town() throws IOException {
         return TestPbf.create(file)
                 .denseNodes(SQUARES)
@@ -246,7 +284,8 @@ final class OsmPbfFileTest {
                         "8 1,12,13,1",
                         "9 3,44,43,41,3",
                         "10 3,55,1",
-                        "11 13,44,41,13");
+                        "11 13,44,41,13",
+                        "12 15,22,12,15");
     }
 
     private ReadFile read() throws IOException {
