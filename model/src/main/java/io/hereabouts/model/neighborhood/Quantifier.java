@@ -7,7 +7,7 @@ import java.util.Optional;
 public enum Quantifier {
     /** Some single reference makes the whole condition true. */
     ANY("any"),
-    /** Every reference does; true for a stage without references. */
+    /** Every reference does, and there is at least one. */
     ALL("all"),
     /** No reference does: the anti-join. True for a stage without references. */
     NONE("none");

@@ -19,6 +19,7 @@ import org.locationtech.jts.index.hprtree.HPRtree;
 final class StageSearch {
 
     private final Stage stage;
+    private final Quantifier match;
     private final Locality locality;
     private final Set<EntityId> excluded;
     private final Deadline deadline;
@@ -36,7 +37,9 @@ final class StageSearch {
         this.locality = Locality.of(stage.where());
         this.excluded = excluded;
         this.deadline = deadline;
-        this.decisive = stage.match() != Quantifier.ALL;
+        // without references ALL is as empty as ANY, not the whole category
+        this.match = stage.match() == Quantifier.ALL && references.isEmpty() ? Quantifier.ANY : stage.match();
+        this.decisive = match != Quantifier.ALL;
         references.forEach(this::add);
     }
 
@@ -130,7 +133,7 @@ final class StageSearch {
 
     /** One reference for which it holds puts a candidate into ANY and out of NONE; one for which it fails, out of ALL. */
     private boolean outcome(boolean decidedByOne) {
-        return decidedByOne == (stage.match() == Quantifier.ANY);
+        return decidedByOne == (match == Quantifier.ANY);
     }
 
     private boolean isDecidedFromAfar(int nearReferences) {

@@ -80,7 +80,7 @@ final class BruteForceOracle {
                 references.stream().map(r -> holds(stage.where(), candidate, r)).toList();
         return switch (stage.match()) {
             case ANY -> each.contains(true);
-            case ALL -> !each.contains(false);
+            case ALL -> each.contains(true) && !each.contains(false);
             case NONE -> !each.contains(true);
         };
     }

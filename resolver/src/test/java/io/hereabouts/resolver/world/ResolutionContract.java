@@ -195,7 +195,7 @@ public abstract class ResolutionContract extends WorldFixture {
         assertThat(resolve(String.format(stages, ""))).isEmpty();
         assertThat(resolve(String.format(stages, ",\"where\":{\"relation\":\"disjoint\"}")))
                 .isEmpty();
-        assertThat(resolve(String.format(stages, ",\"match\":\"all\""))).containsExactly("border", "outside");
+        assertThat(resolve(String.format(stages, ",\"match\":\"all\""))).isEmpty();
         assertThat(resolve(String.format(stages, ",\"match\":\"none\""))).containsExactly("border", "outside");
     }
 

@@ -126,7 +126,7 @@ public final class Oracle {
         }
         return switch (match) {
             case ANY -> yes > 0;
-            case ALL -> yes == references.size();
+            case ALL -> yes > 0 && yes == references.size();
             case NONE -> yes == 0;
         };
     }
