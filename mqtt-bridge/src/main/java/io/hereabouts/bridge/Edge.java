@@ -70,7 +70,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
     }
 
     /**
-     * Starts an edge in the HiveMQ that is just starting, whose configuration decides where it listens; to be called in
+     * Starts an edge in the HiveMQ that loads it, whose configuration decides where it listens; to be called in
      * an {@code extensionStart} only.
      *
      * @param admitsAll where there is no security file: whether the edge lets every client in; if not, another

@@ -17,6 +17,7 @@ import com.hivemq.extensions.HiveMQExtensions;
 import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.bridge.hivemq.HiveMq;
 import io.hereabouts.model.interest.EdgeId;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,8 @@ import java.util.Optional;
 import org.assertj.core.util.introspection.FieldSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +77,31 @@ class ExtensionRestartIT {
             await().untilAsserted(() -> assertThat(back.payloads()).containsExactly("heard again"));
             awaitOnlyLasting(stack.topics.subscriptions());
             awaitOnlyLasting(stack.topics.interests());
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void shouldStartThoughAClientReadsNothing() throws Exception {
+        Extension extension = new Extension(Optional.empty());
+        HiveMq hivemq = extension.startBroker();
+        try (hivemq;
+                RawMqtt deaf = new RawMqtt(extension.edge().port(), "127.0.0.1")) {
+            deaf.connect("deaf".getBytes(StandardCharsets.UTF_8), "", "", new byte[0]);
+            assertThat(deaf.reason()).isZero();
+            deaf.subscribe(new byte[0], "noise", 0);
+            assertThat(deaf.granted(1)).containsExactly(0);
+            Client publisher = stack.client(extension.edge(), "publisher");
+            for (int megabytes = 0; megabytes < 30; megabytes++) {
+                publisher.publish("noise", QOS_1, "x".repeat(1_000_000));
+            }
+
+            extension.restart();
+
+            Client later = stack.client(extension.edge(), "later");
+            later.subscribe("calm", QOS_1);
+            later.publish("calm", QOS_1, "heard");
+            await().untilAsserted(() -> assertThat(later.payloads()).containsExactly("heard"));
         }
     }
 

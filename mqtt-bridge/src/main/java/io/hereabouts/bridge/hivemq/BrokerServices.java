@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,6 +48,7 @@ import org.slf4j.LoggerFactory;
 final class BrokerServices implements Broker {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerServices.class);
+    private static final long CLOSING_SECONDS = 5;
 
     private final PublishService publisher;
     private final RetainedMessageStore retained;
@@ -238,7 +240,10 @@ final class BrokerServices implements Broker {
         return clients.disconnectClient(client, false, ReasonCodes.disconnect(reasonCode), reason);
     }
 
-    /** Completes when all clients that are connected now are disconnected. */
+    /**
+     * Disconnects all clients that are connected now. Waits only some seconds for that, because HiveMQ closes a
+     * connection when the DISCONNECT is written, which a client that reads nothing puts off for ever.
+     */
     CompletionStage<Void> disconnectAll(int reasonCode, String reason) {
         List<CompletableFuture<?>> all = new ArrayList<>();
         return clients.iterateAllClients((context, session) -> {
@@ -247,7 +252,8 @@ final class BrokerServices implements Broker {
                                 .toCompletableFuture());
                     }
                 })
-                .thenCompose(done -> CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0])));
+                .thenCompose(done -> CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))
+                        .completeOnTimeout(null, CLOSING_SECONDS, TimeUnit.SECONDS));
     }
 
     @Override

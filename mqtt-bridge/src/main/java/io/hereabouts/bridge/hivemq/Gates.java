@@ -21,6 +21,7 @@ final class Gates {
 
     private static final Logger LOG = LoggerFactory.getLogger(Gates.class);
     private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final String STARTED_ANEW = "the edge has started anew: connect again";
 
     private final Bridge bridge;
     private final Optional<Pipelines> pipelines;
@@ -94,17 +95,19 @@ final class Gates {
         });
         Services.initializerRegistry().setClientInitializer((in, context) -> {
             Connection connection = connects.of(in.getConnectionInformation());
-            if (connection != null) {
+            if (connection == null) {
+                // its CONNECT came before the gates
+                var unused = broker.disconnect(
+                        in.getClientInformation().getClientId(), ReasonCodes.ADMINISTRATIVE_ACTION, STARTED_ANEW);
+            } else {
                 Optional<IntConsumer> forget =
                         pipelines.map(all -> packetId -> all.forget(in.getConnectionInformation(), packetId));
                 open(broker, heldPubrecs, forget, connection, context);
                 follow(connection, in.getConnectionInformation(), context, said -> connects.goodbye(connection, said));
             }
         });
-        // in one that was running, earlier connections have no gates: what they published would not reach Kafka
-        await(
-                broker.disconnectAll(ReasonCodes.ADMINISTRATIVE_ACTION, "the edge has started anew: connect again"),
-                "disconnect its clients");
+        // in a HiveMQ that was running, earlier connections have no gates: what they published would not reach Kafka
+        await(broker.disconnectAll(ReasonCodes.ADMINISTRATIVE_ACTION, STARTED_ANEW), "list its clients");
         return broker;
     }
 

@@ -17,7 +17,7 @@ public final class SurroundingBroker implements HostBroker {
     }
 
     /**
-     * Puts the gates into the HiveMQ that is just starting; to be called in an {@code extensionStart} only.
+     * Puts the gates into the HiveMQ that loads the edge; to be called in an {@code extensionStart} only.
      *
      * @param admitsAll where there is no security file: whether the edge lets every client in; if not, another
      *     extension has to

@@ -68,7 +68,7 @@ public final class SessionComparison {
         this.clock = clock;
     }
 
-    /** The first comparison, before a client is let in; completes when all differences are repaired. */
+    /** The first comparison, before the edge serves a client; completes when all differences are repaired. */
     public CompletionStage<Void> compareAtRest(Broker broker) {
         return broker.subscriptions().thenComposeAsync(stored -> compareAtRest(broker, stored), loop);
     }
