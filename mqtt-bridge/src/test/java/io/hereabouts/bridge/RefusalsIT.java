@@ -308,7 +308,8 @@ class RefusalsIT {
                 Arguments.of("will_retained_full", 0x97, "edge.retained-bytes", "a", "x", true, new String[] {
                     "entity", "known"
                 }),
-                Arguments.of("will_on_dollar_topic", 0x90, "'$'", "$a", "x", false, new String[] {"entity", "known"}));
+                Arguments.of("will_on_dollar_topic", 0x90, "'$'", "$a", "x", false, new String[] {"entity", "known"}),
+                Arguments.of("will_on_dollar_topic", 0x90, "'$'", "$SYS/a", "x", false, new String[0]));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -349,6 +350,18 @@ class RefusalsIT {
         assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x90);
         assertThat(refused.getMqttMessage().getReasonString().orElseThrow().toString())
                 .contains("$hereabouts/");
+    }
+
+    @Test
+    void shouldCountAPublishToATopicThatBeginsWithDollar() {
+        double before = STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "dollar_topic");
+        Client client = STACK.client(EDGE, "dollar");
+
+        client.publish("$hereabouts/neighborhoods/here", MqttQos.AT_MOST_ONCE, "forged");
+
+        assertThat(client.disconnect().getReasonCode().getCode()).isEqualTo(0x82);
+        assertThat(STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "dollar_topic"))
+                .isEqualTo(before + 1);
     }
 
     /** HiveMQ notes packet ids of QoS 2, and answers those past the edge. */

@@ -125,18 +125,27 @@ final class SecuredStack implements AutoCloseable {
                 0);
         this.edge = stack.edge("secured", b -> b.listen(listeners)
                 .sessions(Optional.of(folder.resolve("data")))
-                .security(Optional.of(new Access.Settings(file, Duration.ofMillis(50), true))));
+                .security(security()));
     }
 
     /** One more edge with the same security file. */
     Edge another(String name) {
-        return stack.edge(name, b -> b.security(Optional.of(new Access.Settings(file, Duration.ofMillis(50), true))));
+        return stack.edge(name, b -> b.security(security()));
+    }
+
+    /** The same, which refuses entities that the world does not have. */
+    Edge strict(String name) {
+        return stack.edge(name, b -> b.strictEntities(true).security(security()));
     }
 
     /** The same, with sessions that outlive it: to be closed and started again. */
     Edge keeping(String name) {
-        return stack.edge(name, b -> b.sessions(Optional.of(folder.resolve(name)))
-                .security(Optional.of(new Access.Settings(file, Duration.ofMillis(50), true))));
+        return stack.edge(
+                name, b -> b.sessions(Optional.of(folder.resolve(name))).security(security()));
+    }
+
+    private Optional<Access.Settings> security() {
+        return Optional.of(new Access.Settings(file, Duration.ofMillis(50), true));
     }
 
     /** The security file as it is at first. */

@@ -378,6 +378,29 @@ class SecurityIT {
     }
 
     @Test
+    void shouldTellWhichEntitiesThereAreOnlyToWhoMaySpeakForThem() {
+        Edge strict = secured.strict("strict");
+        for (String entity : List.of("road/1", "road/404")) {
+            assertThat(refusedWill(secured.guest(strict, "probe", "nobody"), entity))
+                    .isEqualTo(0x86);
+            assertThat(refusedWill(secured.guest(strict, "probe", "alice"), entity))
+                    .isEqualTo(0x87);
+        }
+        assertThat(refusedWill(secured.guest(strict, "probe", "root"), "road/404"))
+                .isEqualTo(0x83);
+    }
+
+    private static int refusedWill(Guest guest, String entity) {
+        Mqtt5Publish will = message("traffic/alice/will", MqttQos.AT_LEAST_ONCE, "x", "entity", entity);
+        return catchThrowableOfType(
+                        Mqtt5ConnAckException.class,
+                        () -> guest.mqtt.connectWith().willPublish(will).send())
+                .getMqttMessage()
+                .getReasonCode()
+                .getCode();
+    }
+
+    @Test
     void shouldGrantWillsAtConnect() {
         Guest denied = secured.guest("will", "alice", "secret");
         Mqtt5ConnAckException refusal = catchThrowableOfType(Mqtt5ConnAckException.class, () -> denied.mqtt

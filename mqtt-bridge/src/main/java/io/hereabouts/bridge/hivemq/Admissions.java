@@ -17,6 +17,7 @@ import io.hereabouts.bridge.access.Outcome;
 import io.hereabouts.bridge.access.Owners;
 import io.hereabouts.bridge.access.Rights;
 import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.model.entity.EntityId;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
@@ -104,7 +106,8 @@ final class Admissions {
 
     private void checked(Connection connection, ConnectPacket connect, Outcome outcome, Async<SimpleAuthOutput> held) {
         if (outcome instanceof Outcome.Admitted admitted) {
-            Optional<Outcome.Denied> will = will(connection, connect, admitted.rights());
+            Optional<Outcome.Denied> will = wrongWill(connection, connect, admitted.rights())
+                    .or(() -> will(connection, connect, admitted.rights()));
             if (will.isEmpty()) {
                 keepWill(connection, admitted, held);
                 return;
@@ -117,6 +120,22 @@ final class Admissions {
             refuse(connection, denied, held.getOutput());
         }
         held.resume();
+    }
+
+    /**
+     * What was found wrong with the will before it was known who the client is. It is checked again with the client's
+     * rights, so that nobody learns whether the world has an entity that they may not speak for.
+     */
+    private Optional<Outcome.Denied> wrongWill(Connection connection, ConnectPacket connect, Rights rights) {
+        BiPredicate<String, EntityId> permitted =
+                (topic, entity) -> rights.mayPublish(topic, Optional.of(entity), bridge.places());
+        return connection
+                .will
+                .refused()
+                .map(found -> AskedWill.of(connect, connection.client, connection.number, permitted, bridge)
+                        .refused()
+                        .orElse(found))
+                .map(wrong -> new Outcome.Denied(wrong.counted(), wrong.code(), wrong.reason(), wrong.reason()));
     }
 
     /**

@@ -3,13 +3,13 @@ package io.hereabouts.bridge.hivemq;
 import com.hivemq.extension.sdk.api.packets.connect.ConnectPacket;
 import com.hivemq.extension.sdk.api.packets.connect.WillPublishPacket;
 import io.hereabouts.bridge.publish.PublishRules;
-import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.entity.EntityId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * The will in a CONNECT. HiveMQ publishes wills without calling the inbound interceptor and without its rule on topics
@@ -28,8 +28,12 @@ record AskedWill(Optional<RefusedWill> refused, Optional<ClientWill> spatial, Op
 
     static final AskedWill PLAIN = new AskedWill(Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** @param number of the connection */
-    static AskedWill of(ConnectPacket connect, String client, long number, Bridge bridge) {
+    /**
+     * @param number of the connection
+     * @param permitted whether the client may publish to a topic about an entity, as far as that is known yet
+     */
+    static AskedWill of(
+            ConnectPacket connect, String client, long number, BiPredicate<String, EntityId> permitted, Bridge bridge) {
         Optional<WillPublishPacket> asked = connect.getWillPublish();
         if (asked.isEmpty()) {
             return PLAIN;
@@ -38,11 +42,11 @@ record AskedWill(Optional<RefusedWill> refused, Optional<ClientWill> spatial, Op
         List<String> entities =
                 will.getUserProperties().getAllForName(bridge.names().entity());
         String topic = will.getTopic();
-        if (topic.startsWith(HiddenTopics.ROOT)) {
+        if (topic.startsWith("$")) {
             return refused(
-                    "will_on_hidden_topic",
+                    "will_on_dollar_topic",
                     TOPIC_NAME_INVALID,
-                    "will on " + topic + ": topics below " + HiddenTopics.ROOT + " are the edge's own");
+                    "will on " + topic + ": nobody may publish to topics that begin with '$'");
         }
         int payloadBytes = will.getPayload().map(ByteBuffer::remaining).orElse(0);
         long otherBytes = PublicationRecords.bytesBesidesPayload(will);
@@ -62,13 +66,6 @@ record AskedWill(Optional<RefusedWill> refused, Optional<ClientWill> spatial, Op
                                     Optional.of(will(will, client, number, Optional.empty(), bridge))))
                     : PLAIN;
         }
-        if (topic.startsWith("$")) {
-            return refused(
-                    "will_on_dollar_topic",
-                    TOPIC_NAME_INVALID,
-                    "will with user property '" + bridge.names().entity() + "' on " + topic
-                            + ": nobody may publish to topics that begin with '$'");
-        }
         PublishRules.Decision decision = bridge.rules()
                 .decide(new PublishRules.Facts(
                         topic,
@@ -77,7 +74,7 @@ record AskedWill(Optional<RefusedWill> refused, Optional<ClientWill> spatial, Op
                         payloadBytes,
                         otherBytes,
                         entities,
-                        entity -> true,
+                        entity -> permitted.test(topic, entity),
                         false));
         if (decision instanceof PublishRules.Refuse wrong) {
             return refused(wrong);

@@ -109,7 +109,7 @@ final class ConnectGate
         }
         information.getConnectionAttributeStore().putAsString(WILL, "asked");
         String client = input.getClientInformation().getClientId();
-        AskedWill will = AskedWill.of(input.getConnectPacket(), client, number, bridge);
+        AskedWill will = AskedWill.of(input.getConnectPacket(), client, number, (topic, entity) -> true, bridge);
         asked.put(information, will);
         if (will.spatial().isPresent()) {
             output.getConnectPacket().setWillPublish(null);
@@ -168,7 +168,8 @@ final class ConnectGate
     @Override
     public void onConnect(SimpleAuthInput input, SimpleAuthOutput output) {
         Optional<RefusedWill> refused = will(input.getConnectionInformation()).refused();
-        if (refused.isEmpty()) {
+        // with a security file only who is admitted is told what is wrong with a will
+        if (refused.isEmpty() || admissions.isPresent()) {
             admit(input, output);
         } else {
             wills.refuse(refused.get(), output);

@@ -100,6 +100,7 @@ final class PublishGate
             }
             // HiveMQ itself refuses topics that begin with '$': leave those to it.
             if (publish.getTopic().startsWith("$")) {
+                bridge.metrics().refused("publish", "dollar_topic");
                 forget(publish, new Refusal(TOPIC_NAME_INVALID, "topics that begin with '$' are the broker's"));
                 return;
             }
