@@ -126,7 +126,7 @@ public final class ClientDeliveries {
         int qos = message.copy().qos();
         ClientWindows client = client(message.copy().client());
         if (qos == 0 && !client.connected) {
-            output.dropped(message, DropReasons.OFFLINE);
+            missed(message);
             return;
         }
         if (!client.takes(message, bounds.names())) {
@@ -150,6 +150,11 @@ public final class ClientDeliveries {
         } else if (offered == Offered.SEND) {
             pump(w, now);
         }
+    }
+
+    /** A copy of QoS 0 from a time at which its client had no connection to this process. */
+    public void missed(Outgoing message) {
+        output.dropped(message, DropReasons.OFFLINE);
     }
 
     private void overflows(String name, ClientWindows client) {

@@ -221,20 +221,23 @@ public final class Incoming implements DeliveryReader.Records {
         long expiresAt = Expiry.of(publication, received.appendedAt());
         int before = 0;
         for (Copy copy : copies) {
-            if (isDue(copy, received.offset())) {
-                state.deliveries()
-                        .offer(
-                                new Outgoing(
-                                        copy,
-                                        entity,
-                                        publication,
-                                        expiresAt,
-                                        bytes.length + OVERHEAD_BYTES,
-                                        /* retained= */ false,
-                                        received.handedOn(),
-                                        received.offset()),
-                                before++,
-                                now);
+            if (!isDue(copy, received.offset())) {
+                continue;
+            }
+            Outgoing message = new Outgoing(
+                    copy,
+                    entity,
+                    publication,
+                    expiresAt,
+                    bytes.length + OVERHEAD_BYTES,
+                    /* retained= */ false,
+                    received.handedOn(),
+                    received.offset());
+            if (copy.qos() == 0 && received.offset() < start) {
+                // at most once: an earlier run that was killed may have delivered it
+                state.deliveries().missed(message);
+            } else {
+                state.deliveries().offer(message, before++, now);
             }
         }
     }

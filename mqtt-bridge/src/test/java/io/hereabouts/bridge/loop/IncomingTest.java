@@ -50,6 +50,7 @@ class IncomingTest {
             "a", "id", "p", "other", 1, true, 0L, null, null, null, null, null, List.of(), ByteBuffer.allocate(3)));
 
     private final List<String> sent = new ArrayList<>();
+    private final List<String> dropped = new ArrayList<>();
     private final EdgeState state;
     private final Incoming incoming;
 
@@ -64,6 +65,11 @@ class IncomingTest {
                     @Override
                     public void send(Outgoing message, long token) {
                         sent.add(message.copy().client() + (message.retained() ? " retained" : ""));
+                    }
+
+                    @Override
+                    public void dropped(Outgoing message, String reason) {
+                        dropped.add(reason);
                     }
                 },
                 new DeliveryBounds(10, 10_000, false, Optional.empty(), UserPropertyNames.DEFAULT),
@@ -93,8 +99,12 @@ class IncomingTest {
     }
 
     private Subscription connect(String client, boolean newSession) {
-        Subscription plain =
-                Subscription.plain(client, TopicFilter.parse("a"), new Subscription.Options(1, false, false, 0, null));
+        return connect(client, newSession, 1);
+    }
+
+    private Subscription connect(String client, boolean newSession, int qos) {
+        Subscription plain = Subscription.plain(
+                client, TopicFilter.parse("a"), new Subscription.Options(qos, false, false, 0, null));
         state.connected(client, 1, newSession, 1 << 20, NOW);
         state.addPlain(plain, NOW);
         return plain;
@@ -118,6 +128,19 @@ class IncomingTest {
         sent.clear();
         receive(START);
         assertThat(sent).containsExactlyInAnyOrder("goes on", "ended", "new");
+    }
+
+    @Test
+    void shouldNotDeliverAtQos0WhatAnEarlierRunMayHaveDelivered() {
+        state.restored(Set.of("back at once"));
+        connect("back at once", false, 0);
+
+        receive(START - 1);
+        assertThat(sent).isEmpty();
+        assertThat(dropped).containsExactly("offline");
+
+        receive(START);
+        assertThat(sent).containsExactly("back at once");
     }
 
     @Test
