@@ -42,8 +42,8 @@ public enum Fault {
         return aftermath;
     }
 
-    /** Whether what was on its way to somebody may be gone with a process, its counters too. */
-    boolean killsCounters() {
+    /** Whether what was counted as dropped may come after all, because a process was killed before it had its answer. */
+    boolean blursCounters() {
         return this == EDGE || this == ROUTER || this == KAFKA;
     }
 

@@ -85,12 +85,12 @@ record Sheet(
     List<String> wrong(Fault fault, long bound) {
         List<String> wrong = new ArrayList<>();
         boolean edgeKilled = fault == Fault.EDGE;
-        if (unexplained() > 0 && (qos > 0 || !fault.killsCounters())) {
+        if (unexplained() > 0) {
             wrong.add(unexplained() + " copies neither came nor were counted as dropped");
         }
         // what the edge did not know to be written when a connection broke counts as dropped, and may have come
         long uncertain = qos == 0 && fault == Fault.CUT ? bound : 0;
-        if (overcounted > uncertain && !fault.killsCounters()) {
+        if (overcounted > uncertain && !fault.blursCounters()) {
             wrong.add(overcounted + " drops were counted beyond what is missing, at most " + uncertain + " may be");
         }
         if (repeats.unexplained() > 0) {

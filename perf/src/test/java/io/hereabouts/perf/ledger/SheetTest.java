@@ -15,19 +15,11 @@ class SheetTest {
 
     @ParameterizedTest
     @EnumSource(Fault.class)
-    void shouldLetNothingOfQos1And2BeLostWhateverHappens(Fault fault) {
+    void shouldLetNothingBeLostUncountedWhateverHappens(Fault fault) {
+        assertThat(sheet(0, 9, NONE).wrong(fault, 0)).hasSize(1);
         assertThat(sheet(1, 9, NONE).wrong(fault, 0)).singleElement().asString().startsWith("QoS 1: 1 copies neither");
         assertThat(sheet(2, 9, NONE).wrong(fault, 0)).hasSize(1);
         assertThat(sheet(2, 10, NONE).wrong(fault, 0)).isEmpty();
-    }
-
-    @Test
-    void shouldExcuseQos0OnlyWhereCountersWereKilled() {
-        assertThat(sheet(0, 9, NONE).wrong(Fault.EDGE, 0)).isEmpty();
-        assertThat(sheet(0, 9, NONE).wrong(Fault.ROUTER, 0)).isEmpty();
-        assertThat(sheet(0, 9, NONE).wrong(Fault.KAFKA, 0)).isEmpty();
-        assertThat(sheet(0, 9, NONE).wrong(Fault.CUT, 0)).hasSize(1);
-        assertThat(sheet(0, 9, NONE).wrong(Fault.OUTAGE, 0)).hasSize(1);
     }
 
     @Test
