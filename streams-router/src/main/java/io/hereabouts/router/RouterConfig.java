@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param transactionTimeout only with {@link Guarantee#EXACTLY_ONCE}: how long a killed router's transaction holds back
  *     what was written after it; longer than the commit interval
  * @param linger how long deliveries wait for others to share a request with
- * @param instanceId a stable name that lets a restart within the session timeout keep its partitions
+ * @param instanceId a stable name that lets a killed router keep its partitions if it is back within the session timeout
  * @param edgeCheckInterval how often the Kafka topics of interested edges are checked
  * @param edgeSilence after how long without a heartbeat an edge gets nothing of a group that has other edges; at least
  *     1 s
