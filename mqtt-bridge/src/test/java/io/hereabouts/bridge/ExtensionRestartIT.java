@@ -82,7 +82,7 @@ class ExtensionRestartIT {
 
     @Test
     @Timeout(120)
-    void shouldStartThoughAClientReadsNothing() throws Exception {
+    void shouldStartThoughAClientReadsNothingAndTakeNothingFromIt() throws Exception {
         Extension extension = new Extension(Optional.empty());
         HiveMq hivemq = extension.startBroker();
         try (hivemq;
@@ -100,8 +100,11 @@ class ExtensionRestartIT {
 
             Client later = stack.client(extension.edge(), "later");
             later.subscribe("calm", QOS_1);
+            // a PUBLISH of QoS 0 to "calm", without properties and payload
+            deaf.send(0x30, new byte[] {0, 4, 'c', 'a', 'l', 'm', 0});
             later.publish("calm", QOS_1, "heard");
-            await().untilAsserted(() -> assertThat(later.payloads()).containsExactly("heard"));
+            await().during(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(later.payloads()).containsExactly("heard"));
         }
     }
 

@@ -35,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -48,7 +47,6 @@ import org.slf4j.LoggerFactory;
 final class BrokerServices implements Broker {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerServices.class);
-    private static final long CLOSING_SECONDS = 5;
 
     private final PublishService publisher;
     private final RetainedMessageStore retained;
@@ -240,20 +238,15 @@ final class BrokerServices implements Broker {
         return clients.disconnectClient(client, false, ReasonCodes.disconnect(reasonCode), reason);
     }
 
-    /**
-     * Disconnects all clients that are connected now. Waits only some seconds for that, because HiveMQ closes a
-     * connection when the DISCONNECT is written, which a client that reads nothing puts off for ever.
-     */
-    CompletionStage<Void> disconnectAll(int reasonCode, String reason) {
-        List<CompletableFuture<?>> all = new ArrayList<>();
+    /** The clients that are connected now. */
+    CompletionStage<List<String>> connected() {
+        List<String> all = new ArrayList<>();
         return clients.iterateAllClients((context, session) -> {
                     if (session.isConnected()) {
-                        all.add(disconnect(session.getClientIdentifier(), reasonCode, reason)
-                                .toCompletableFuture());
+                        all.add(session.getClientIdentifier());
                     }
                 })
-                .thenCompose(done -> CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))
-                        .completeOnTimeout(null, CLOSING_SECONDS, TimeUnit.SECONDS));
+                .thenApply(done -> all);
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.hivemq.extension.sdk.api.packets.disconnect.DisconnectPacket;
 import com.hivemq.extension.sdk.api.services.Services;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -21,7 +22,6 @@ final class Gates {
 
     private static final Logger LOG = LoggerFactory.getLogger(Gates.class);
     private static final Duration PATIENCE = Duration.ofMinutes(5);
-    private static final String STARTED_ANEW = "the edge has started anew: connect again";
 
     private final Bridge bridge;
     private final Optional<Pipelines> pipelines;
@@ -73,6 +73,7 @@ final class Gates {
     private BrokerServices register(ConnectGate.Admitting admitting) {
         BrokerServices broker = BrokerServices.capture(
                 bridge.names(), bridge.clock(), pipelines.isPresent() ? queues() : Optional.empty());
+        UngatedConnections ungated = new UngatedConnections(broker);
         HeldPubrecs heldPubrecs = new HeldPubrecs(bridge.unreleased());
         WillGate wills = new WillGate(bridge, broker);
         ConnectGate connects = new ConnectGate(
@@ -91,14 +92,15 @@ final class Gates {
         Services.securityRegistry().setAuthenticatorProvider(connects::authenticator);
         Services.securityRegistry().setAuthorizerProvider(in -> {
             Connection connection = connects.of(in.getConnectionInformation());
-            return connection == null ? null : connection.subscribeGate();
+            return connection == null
+                    ? ungated.authorizer(in.getClientInformation().getClientId())
+                    : connection.subscribeGate();
         });
         Services.initializerRegistry().setClientInitializer((in, context) -> {
             Connection connection = connects.of(in.getConnectionInformation());
             if (connection == null) {
                 // its CONNECT came before the gates
-                var unused = broker.disconnect(
-                        in.getClientInformation().getClientId(), ReasonCodes.ADMINISTRATIVE_ACTION, STARTED_ANEW);
+                var unused = ungated.end(List.of(in.getClientInformation().getClientId()));
             } else {
                 Optional<IntConsumer> forget =
                         pipelines.map(all -> packetId -> all.forget(in.getConnectionInformation(), packetId));
@@ -106,8 +108,7 @@ final class Gates {
                 follow(connection, in.getConnectionInformation(), context, said -> connects.goodbye(connection, said));
             }
         });
-        // in a HiveMQ that was running, earlier connections have no gates: what they published would not reach Kafka
-        await(broker.disconnectAll(ReasonCodes.ADMINISTRATIVE_ACTION, STARTED_ANEW), "list its clients");
+        await(broker.connected().thenCompose(ungated::end), "disconnect its clients");
         return broker;
     }
 
