@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.delivery.DeliveryWindow.Forgotten;
 import io.hereabouts.bridge.delivery.DeliveryWindow.Offered;
 import io.hereabouts.bridge.delivery.DeliveryWindow.Ready;
 import java.util.HashMap;

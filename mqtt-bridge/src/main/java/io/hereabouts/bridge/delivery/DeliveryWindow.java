@@ -339,15 +339,8 @@ public final class DeliveryWindow<M> {
         return flight.message;
     }
 
-    /**
-     * Something that is forgotten.
-     *
-     * @param written whether the broker has written it to the client
-     */
-    public record Forgotten<M>(M message, boolean written) {}
-
     /** Forgets everything; returns what there was, in order. */
-    public List<Forgotten<M>> clear() {
+    List<Forgotten<M>> clear() {
         List<Forgotten<M>> all = new ArrayList<>(inFlight.size() + waiting.size());
         inFlight.values().forEach(flight -> all.add(new Forgotten<>(flight.message, flight.written)));
         waiting.forEach(each -> all.add(new Forgotten<>(each.message(), false)));
