@@ -16,6 +16,7 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubRecException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import io.hereabouts.bridge.SecuredStack.Guest;
@@ -354,7 +355,7 @@ class SecurityIT {
                     .send());
             assertThat(refusal.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x87);
             assertThat(refusal.getMqttMessage().getReasonString().orElseThrow().toString())
-                    .contains("will to " + will[0] + " about " + will[1]);
+                    .endsWith("will: not authorized to publish to " + will[0] + " about " + will[1]);
         }
         Guest granted = secured.guest("will", "alice", "secret");
         granted.mqtt
@@ -380,24 +381,24 @@ class SecurityIT {
     @Test
     void shouldTellWhichEntitiesThereAreOnlyToWhoMaySpeakForThem() {
         Edge strict = secured.strict("strict");
-        for (String entity : List.of("road/1", "road/404")) {
-            assertThat(refusedWill(secured.guest(strict, "probe", "nobody"), entity))
-                    .isEqualTo(0x86);
-            assertThat(refusedWill(secured.guest(strict, "probe", "alice"), entity))
-                    .isEqualTo(0x87);
-        }
-        assertThat(refusedWill(secured.guest(strict, "probe", "root"), "road/404"))
-                .isEqualTo(0x83);
+        assertThat(refusedWill(strict, "nobody", "road/404"))
+                .startsWith("BAD_USER_NAME_OR_PASSWORD")
+                .isEqualTo(refusedWill(strict, "nobody", "road/1"));
+        assertThat(refusedWill(strict, "alice", "road/404"))
+                .startsWith("NOT_AUTHORIZED")
+                .isEqualTo(refusedWill(strict, "alice", "road/1"));
+        assertThat(refusedWill(strict, "root", "road/404")).contains("the world has no entity");
     }
 
-    private static int refusedWill(Guest guest, String entity) {
+    /** Reason code and reason string, without the entity's id. */
+    private String refusedWill(Edge at, String user, String entity) {
+        Guest guest = secured.guest(at, "probe", user);
         Mqtt5Publish will = message("traffic/alice/will", MqttQos.AT_LEAST_ONCE, "x", "entity", entity);
-        return catchThrowableOfType(
+        Mqtt5ConnAck answer = catchThrowableOfType(
                         Mqtt5ConnAckException.class,
                         () -> guest.mqtt.connectWith().willPublish(will).send())
-                .getMqttMessage()
-                .getReasonCode()
-                .getCode();
+                .getMqttMessage();
+        return (answer.getReasonCode() + " " + answer.getReasonString()).replace(entity, "");
     }
 
     @Test
@@ -411,7 +412,7 @@ class SecurityIT {
                 .send());
         assertThat(refusal.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x87);
         assertThat(refusal.getMqttMessage().getReasonString().orElseThrow().toString())
-                .contains("will to chat/bob");
+                .contains("will: not authorized to publish to chat/bob");
         assertThat(secured.refused("connect", "will_not_authorized")).isPositive();
         try (Guest watcher = secured.connected("w2", "watcher")) {
             assertThat(suback(watcher, "chat/+")).isZero();

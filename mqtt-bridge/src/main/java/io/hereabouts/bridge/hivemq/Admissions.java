@@ -16,6 +16,7 @@ import io.hereabouts.bridge.access.Failures;
 import io.hereabouts.bridge.access.Outcome;
 import io.hereabouts.bridge.access.Owners;
 import io.hereabouts.bridge.access.Rights;
+import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.entity.EntityId;
 import java.nio.ByteBuffer;
@@ -107,7 +108,8 @@ final class Admissions {
     private void checked(Connection connection, ConnectPacket connect, Outcome outcome, Async<SimpleAuthOutput> held) {
         if (outcome instanceof Outcome.Admitted admitted) {
             Optional<Outcome.Denied> will = wrongWill(connection, connect, admitted.rights())
-                    .or(() -> will(connection, connect, admitted.rights()));
+                    .or(() -> ungrantedWill(connection, connect, admitted.rights()))
+                    .map(wrong -> new Outcome.Denied(wrong.counted(), wrong.code(), wrong.reason(), wrong.reason()));
             if (will.isEmpty()) {
                 keepWill(connection, admitted, held);
                 return;
@@ -126,35 +128,26 @@ final class Admissions {
      * What was found wrong with the will before it was known who the client is. It is checked again with the client's
      * rights, so that nobody learns whether the world has an entity that they may not speak for.
      */
-    private Optional<Outcome.Denied> wrongWill(Connection connection, ConnectPacket connect, Rights rights) {
+    private Optional<RefusedWill> wrongWill(Connection connection, ConnectPacket connect, Rights rights) {
         BiPredicate<String, EntityId> permitted =
                 (topic, entity) -> rights.mayPublish(topic, Optional.of(entity), bridge.places());
-        return connection
-                .will
+        return connection.will.refused().map(found -> AskedWill.of(
+                        connect, connection.client, connection.number, permitted, bridge)
                 .refused()
-                .map(found -> AskedWill.of(connect, connection.client, connection.number, permitted, bridge)
-                        .refused()
-                        .orElse(found))
-                .map(wrong -> new Outcome.Denied(wrong.counted(), wrong.code(), wrong.reason(), wrong.reason()));
+                .orElse(found));
     }
 
     /**
      * Why the client may not publish its will; empty if it may, or has none. A will about an entity is not in the
      * CONNECT any more.
      */
-    private Optional<Outcome.Denied> will(Connection connection, ConnectPacket connect, Rights rights) {
+    private Optional<RefusedWill> ungrantedWill(Connection connection, ConnectPacket connect, Rights rights) {
         Optional<ClientWill> spatial = connection.will.spatial();
+        Optional<EntityId> entity = spatial.flatMap(ClientWill::entity);
         return spatial.map(will -> will.publication().getTopic())
                 .or(() -> connect.getWillPublish().map(PublishPacket::getTopic))
-                .filter(topic -> !rights.mayPublish(topic, spatial.flatMap(ClientWill::entity), bridge.places()))
-                .map(topic -> new Outcome.Denied(
-                        "will_not_authorized",
-                        NOT_AUTHORIZED,
-                        "not authorized to publish the will to " + topic
-                                + spatial.flatMap(ClientWill::entity)
-                                        .map(entity -> " about " + entity)
-                                        .orElse(""),
-                        topic));
+                .filter(topic -> !rights.mayPublish(topic, entity, bridge.places()))
+                .map(topic -> RefusedWill.of(PublishRules.notAuthorized(topic, entity)));
     }
 
     private void keepWill(Connection connection, Outcome.Admitted admitted, Async<SimpleAuthOutput> held) {

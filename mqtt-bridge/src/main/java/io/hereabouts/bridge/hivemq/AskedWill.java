@@ -7,7 +7,6 @@ import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.entity.EntityId;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
@@ -102,7 +101,7 @@ record AskedWill(Optional<RefusedWill> refused, Optional<ClientWill> spatial, Op
     }
 
     private static AskedWill refused(PublishRules.Refuse wrong) {
-        return refused("will_" + wrong.reason().name().toLowerCase(Locale.ROOT), wrong.code(), "will: " + wrong.text());
+        return new AskedWill(Optional.of(RefusedWill.of(wrong)), Optional.empty(), Optional.empty());
     }
 
     static AskedWill refused(String counted, int code, String reason) {

@@ -107,13 +107,7 @@ final class PublishGate
             if (!entities.isEmpty()) {
                 spatial(publish, entities, output);
             } else if (!isGranted(publish, Optional.empty())) {
-                refuse(
-                        publish,
-                        output,
-                        "NOT_AUTHORIZED",
-                        NOT_AUTHORIZED,
-                        false,
-                        "not authorized to publish to " + publish.getTopic());
+                refuse(publish, output, PublishRules.notAuthorized(publish.getTopic(), Optional.empty()));
             } else if (bridge.carried().matches(publish.getTopic())) {
                 carry(publish, output);
             }
@@ -142,8 +136,7 @@ final class PublishGate
                         PublicationRecords.noRoomToRetain(publish, bridge),
                         bridge.kafkaDown().getAsBoolean());
         if (refused.isPresent()) {
-            PublishRules.Refuse why = refused.get();
-            refuse(publish, output, why.reason().name(), why.code(), why.disconnects(), why.text());
+            refuse(publish, output, refused.get());
             return;
         }
         CompletableFuture<Void> stored = bridge.messages()
@@ -188,7 +181,7 @@ final class PublishGate
                                 && isGranted(publish, Optional.of(entity)),
                         bridge.kafkaDown().getAsBoolean()));
         if (decision instanceof PublishRules.Refuse refused) {
-            refuse(publish, output, refused.reason().name(), refused.code(), refused.disconnects(), refused.text());
+            refuse(publish, output, refused);
         } else if (decision instanceof PublishRules.Take taken) {
             take(publish, taken.entity(), output);
         }
@@ -242,6 +235,10 @@ final class PublishGate
             case AT_LEAST_ONCE -> connection.held.put(publish.getPacketId(), stored);
             case EXACTLY_ONCE -> heldPubrecs.hold(connection.client, publish.getPacketId(), stored);
         }
+    }
+
+    private void refuse(PublishPacket publish, PublishInboundOutput output, PublishRules.Refuse why) {
+        refuse(publish, output, why.reason().name(), why.code(), why.disconnects(), why.text());
     }
 
     private void refuse(

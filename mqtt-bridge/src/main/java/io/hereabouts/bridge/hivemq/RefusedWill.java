@@ -1,9 +1,19 @@
 package io.hereabouts.bridge.hivemq;
 
+import io.hereabouts.bridge.publish.PublishRules;
+import java.util.Locale;
+
 /**
  * Why a CONNECT is refused for its will.
  *
  * @param counted tag of the counter
  * @param code reason code of the CONNACK
  */
-record RefusedWill(String counted, int code, String reason) {}
+record RefusedWill(String counted, int code, String reason) {
+
+    /** For what would be refused as a PUBLISH. */
+    static RefusedWill of(PublishRules.Refuse wrong) {
+        return new RefusedWill(
+                "will_" + wrong.reason().name().toLowerCase(Locale.ROOT), wrong.code(), "will: " + wrong.text());
+    }
+}

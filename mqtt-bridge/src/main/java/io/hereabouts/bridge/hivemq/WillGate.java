@@ -5,6 +5,7 @@ import com.hivemq.extension.sdk.api.async.TimeoutFallback;
 import com.hivemq.extension.sdk.api.auth.parameter.SimpleAuthOutput;
 import com.hivemq.extension.sdk.api.interceptor.connack.parameter.ConnackOutboundOutput;
 import com.hivemq.extension.sdk.api.packets.connect.ConnackReasonCode;
+import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.will.ClientWill;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class WillGate {
 
-    private static final int NOT_AUTHORIZED = 0x87;
     private static final int SERVER_UNAVAILABLE = 0x88;
     private static final int QUOTA_EXCEEDED = 0x97;
 
@@ -102,11 +102,8 @@ final class WillGate {
             return;
         }
         if (!connection.mayPublish(will)) {
-            RefusedWill denied = new RefusedWill(
-                    "will_not_authorized",
-                    NOT_AUTHORIZED,
-                    "not authorized to publish the will to "
-                            + will.publication().getTopic());
+            RefusedWill denied =
+                    RefusedWill.of(PublishRules.notAuthorized(will.publication().getTopic(), will.entity()));
             bridge.audit()
                     .denied(
                             "connect",

@@ -107,11 +107,7 @@ public final class PublishRules {
             return tooLarge;
         }
         if (!facts.permitted().test(entity)) {
-            return refuse(
-                    Reason.NOT_AUTHORIZED,
-                    NOT_AUTHORIZED,
-                    false,
-                    "not authorized to publish to " + facts.topic() + " about " + entity);
+            return notAuthorized(facts.topic(), Optional.of(entity));
         }
         if (!known.test(entity)) {
             return refuse(
@@ -148,6 +144,16 @@ public final class PublishRules {
             return Optional.of(retainedFull("no more messages on topics of bridge.topics"));
         }
         return kafkaDown && qos == AT_LEAST_ONCE ? Optional.of(kafkaDown()) : Optional.empty();
+    }
+
+    /** The refusal for a client that may not publish this. It is the same whether or not the world has the entity. */
+    public static Refuse notAuthorized(String topic, Optional<EntityId> entity) {
+        return refuse(
+                Reason.NOT_AUTHORIZED,
+                NOT_AUTHORIZED,
+                false,
+                "not authorized to publish to " + topic
+                        + entity.map(id -> " about " + id).orElse(""));
     }
 
     private static Refuse retainedFull(String what) {
