@@ -45,6 +45,12 @@ class ResolverKillIT {
     private static final Duration SESSION = Duration.ofSeconds(2);
     private static final int KILLS = Integer.getInteger("hereabouts.resolver.kills", 6);
 
+    /**
+     * Each round has Kafka topics of its own. Requests pile up while one resolver after the other is killed, and later
+     * ones would do nothing but read them.
+     */
+    private static final int KILLS_A_ROUND = 10;
+
     private static TestKafka broker;
     private static KafkaConnection kafka;
 
@@ -66,16 +72,21 @@ class ResolverKillIT {
 
     @Test
     void shouldFinishWhateverItWasKilledAt() throws Exception {
-        TopicCatalogue topics = topics("kill.");
+        for (int done = 0; done < KILLS; done += KILLS_A_ROUND) {
+            killAndFinish(topics("kill" + done + "."), SEED + done, Math.min(KILLS_A_ROUND, KILLS - done));
+        }
+    }
+
+    private void killAndFinish(TopicCatalogue topics, long seed, int kills) throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         try (PostgisWorld world = ResolverProcess.world(database.url(), database.user(), database.password());
                 KafkaConsumer<byte[], byte[]> filters = new KafkaConsumer<>(kafka.consumer("ends"));
-                Changes changes = new Changes(world, SEED);
-                Traffic a = new Traffic(new TestEdge(kafka, topics, "a"), SEED + 1);
-                Traffic b = new Traffic(new TestEdge(kafka, topics, "b"), SEED + 2)) {
+                Changes changes = new Changes(world, seed);
+                Traffic a = new Traffic(new TestEdge(kafka, topics, "a"), seed + 1);
+                Traffic b = new Traffic(new TestEdge(kafka, topics, "b"), seed + 2)) {
             ResolverProcess resolver = ResolverProcess.start(kafka, topics, LINGER, SESSION, database);
             try {
-                for (int i = 0; i < KILLS; i++) {
+                for (int i = 0; i < kills; i++) {
                     BooleanSupplier due = killPoint(() -> records(filters, topics), changes.made::get);
                     await().atMost(Duration.ofSeconds(60))
                             .pollInterval(Duration.ofMillis(1))
@@ -90,7 +101,7 @@ class ResolverKillIT {
                 finish(topics, world, a, b);
                 System.out.printf(
                         "%s: seed %d, %d kills, %d changes of the world%n",
-                        topics.prefix(), SEED, KILLS, changes.made.get());
+                        topics.prefix(), seed, kills, changes.made.get());
             } finally {
                 resolver.kill();
             }
