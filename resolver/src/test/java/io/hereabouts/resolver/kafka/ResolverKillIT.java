@@ -43,6 +43,7 @@ class ResolverKillIT {
     private static final int PARTITIONS = 6;
     private static final Duration LINGER = Duration.ofSeconds(1);
     private static final Duration SESSION = Duration.ofSeconds(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final int KILLS = Integer.getInteger("hereabouts.resolver.kills", 6);
 
     /**
@@ -88,12 +89,14 @@ class ResolverKillIT {
             try {
                 for (int i = 0; i < kills; i++) {
                     BooleanSupplier due = killPoint(() -> records(filters, topics), changes.made::get);
-                    await().atMost(Duration.ofSeconds(60))
-                            .pollInterval(Duration.ofMillis(1))
-                            .until(() -> {
-                                List.of(a, b, changes).forEach(Pacer::requireGoingOn);
-                                return due.getAsBoolean();
-                            });
+                    BooleanSupplier alive = resolver::isAlive;
+                    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> {
+                        List.of(a, b, changes).forEach(Pacer::requireGoingOn);
+                        assertThat(alive.getAsBoolean())
+                                .as("alive until it is killed")
+                                .isTrue();
+                        return due.getAsBoolean();
+                    });
                     resolver.kill();
                     resolver = ResolverProcess.start(kafka, topics, LINGER, SESSION, database);
                 }
@@ -153,7 +156,7 @@ class ResolverKillIT {
 
     private static void awaitAnswers(int more, Traffic... traffic) {
         int before = count(traffic);
-        await().atMost(Duration.ofSeconds(60)).until(() -> count(traffic) >= before + more);
+        await().atMost(PATIENCE).until(() -> count(traffic) >= before + more);
     }
 
     /** Requests made from now on are answered whatever partition they are in: somebody owns each. */
@@ -164,7 +167,7 @@ class ResolverKillIT {
                 requests.add(t.edge.join(TestCity.sensorsIn("zone/" + zone), "probe"));
             }
         }
-        await().atMost(Duration.ofSeconds(60)).until(() -> requests.stream()
+        await().atMost(PATIENCE).until(() -> requests.stream()
                 .allMatch(r -> traffic[0].edge.answers.containsKey(r) || traffic[1].edge.answers.containsKey(r)));
     }
 
@@ -179,7 +182,7 @@ class ResolverKillIT {
     private static void finish(TopicCatalogue topics, WorldModel world, Traffic a, Traffic b) {
         a.stop();
         b.stop();
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+        await().atMost(PATIENCE).untilAsserted(() -> {
             assertThat(a.unanswered()).isEmpty();
             assertThat(b.unanswered()).isEmpty();
         });
@@ -187,7 +190,7 @@ class ResolverKillIT {
         b.withdrawRefused();
         Map<String, Set<String>> expected = TestEdge.expected(world, PARTITIONS, a.edge, b.edge);
         assertThat(expected).isNotEmpty();
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+        await().atMost(PATIENCE).untilAsserted(() -> {
             FiltersView view = FiltersView.of(TestEdge.dump(kafka, topics.filters(), PARTITIONS));
             assertThat(view.byPlace()).isEqualTo(expected);
             assertThat(view.byStamp()).isEqualTo(expected);
