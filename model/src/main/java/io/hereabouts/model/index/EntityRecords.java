@@ -9,10 +9,10 @@ import java.util.Arrays;
  * Holds one record for each entity, with its id and its neighborhoods side by side, in pages of bytes:
  *
  * <pre>{@code
- *   id length − 1 (1) · code (4) · width of a neighborhood − 1 (2 bits), count (30 bits) · id · neighborhoods · room
+ *   id length − 1 (1) · code (4) · width of a neighborhood − 1 (5 bits), count (27 bits) · id · neighborhoods · room
  * }</pre>
  *
- * Each neighborhood takes as many bytes as the entity's largest one needs. The count decides how much room there is,
+ * Each neighborhood takes as many bits as the entity's largest one needs. The count decides how much room there is,
  * see {@link #capacity}, so a record's size can be computed from the record alone. A record that outgrows its room, or
  * leaves too much of it empty, is written anew at the end. Each page counts the bytes that are left behind in it. When
  * a sixth of all bytes are such waste, pages that are at least a quarter waste are emptied. A record is named by its
@@ -31,8 +31,10 @@ final class EntityRecords {
     private static final int CODE = 1;
     private static final int COUNT = 5;
     private static final int ID = 9;
+    private static final int WIDTH_BITS = 5;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final byte[] NO_PAGE = {};
 
     private byte[][] pages = new byte[4][];
@@ -51,7 +53,7 @@ final class EntityRecords {
         int at = at(record);
         page[at] = (byte) (id.length - 1);
         INT.set(page, at + CODE, code);
-        INT.set(page, at + COUNT, 0);
+        setCount(record, 0, 1);
         System.arraycopy(id, 0, page, at + ID, id.length);
         return record;
     }
@@ -66,7 +68,7 @@ final class EntityRecords {
         int width = widthOf(neighborhoods[end - 1]);
         int to = allocate(size(length, end - begin, width));
         System.arraycopy(from, at(record), page(to), at(to), ID + length);
-        INT.set(page(to), at(to) + COUNT, (end - begin) << 2 | (width - 1));
+        setCount(to, end - begin, width);
         for (int i = begin; i < end; i++) {
             set(to, i - begin, neighborhoods[i], width);
         }
@@ -90,22 +92,20 @@ final class EntityRecords {
     }
 
     int count(int record) {
-        return (int) INT.get(page(record), at(record) + COUNT) >>> 2;
+        return count(page(record), at(record));
     }
 
     /** Fills {@code out} with the neighborhoods and returns how many there are. */
     int neighborhoods(int record, IntStack out) {
         byte[] page = page(record);
         int at = at(record);
-        int header = (int) INT.get(page, at + COUNT);
-        int count = header >>> 2;
-        int width = (header & 3) + 1;
-        int mask = -1 >>> (32 - 8 * width);
+        int count = count(page, at);
+        int width = width(page, at);
         int[] into = out.resized(count);
-        int from = at + ID + idLength(page, at);
+        long bit = firstBit(page, at);
         for (int i = 0; i < count; i++) {
-            into[i] = (int) INT.get(page, from) & mask;
-            from += width;
+            into[i] = bits(page, bit, width);
+            bit += width;
         }
         return count;
     }
@@ -115,14 +115,11 @@ final class EntityRecords {
      * the old one.
      */
     int add(int record, int neighborhood) {
-        byte[] page = page(record);
-        int header = (int) INT.get(page, at(record) + COUNT);
-        int count = header >>> 2;
-        int width = (header & 3) + 1;
-        int wider = Math.max(width, widthOf(neighborhood));
+        int count = count(record);
+        int wider = Math.max(width(page(record), at(record)), widthOf(neighborhood));
         int to = resized(record, count + 1, count, wider);
         set(to, count, neighborhood, wider);
-        INT.set(page(to), at(to) + COUNT, (count + 1) << 2 | (wider - 1));
+        setCount(to, count + 1, wider);
         return to;
     }
 
@@ -131,16 +128,15 @@ final class EntityRecords {
      * does.
      */
     int remove(int record, int neighborhood) {
-        int header = (int) INT.get(page(record), at(record) + COUNT);
-        int count = header >>> 2;
-        int width = (header & 3) + 1;
+        int count = count(record);
+        int width = width(page(record), at(record));
         int index = 0;
         while (get(record, index, width) != neighborhood) {
             index++;
         }
         set(record, index, get(record, count - 1, width), width);
         int to = resized(record, count - 1, count - 1, width);
-        INT.set(page(to), at(to) + COUNT, (count - 1) << 2 | (width - 1));
+        setCount(to, count - 1, width);
         return to;
     }
 
@@ -218,17 +214,17 @@ final class EntityRecords {
     }
 
     private static int size(int idLength, int count, int width) {
-        // a neighborhood is read as a whole int, so the last one needs 4 bytes whatever its width
-        return Math.addExact(ID + idLength + 4 - width, Math.multiplyExact(capacity(count), width));
+        // room for one neighborhood of any width, so that a new record does not move for its first
+        long bits = Math.max(Integer.SIZE, (long) capacity(count) * width);
+        return Math.toIntExact(ID + idLength + (bits + 7) / 8);
     }
 
     private static int size(byte[] page, int at) {
-        int header = (int) INT.get(page, at + COUNT);
-        return size(idLength(page, at), header >>> 2, (header & 3) + 1);
+        return size(idLength(page, at), count(page, at), width(page, at));
     }
 
     private static int widthOf(int neighborhood) {
-        return Math.max(1, (39 - Integer.numberOfLeadingZeros(neighborhood)) / 8);
+        return Integer.SIZE - Integer.numberOfLeadingZeros(neighborhood | 1);
     }
 
     /**
@@ -240,7 +236,7 @@ final class EntityRecords {
         int at = at(record);
         int length = idLength(page, at);
         int size = size(length, count, width);
-        int oldWidth = ((int) INT.get(page, at + COUNT) & 3) + 1;
+        int oldWidth = width(page, at);
         if (size == size(page, at) && (kept == 0 || width == oldWidth)) {
             return record;
         }
@@ -254,20 +250,37 @@ final class EntityRecords {
 
     private int get(int record, int index, int width) {
         byte[] page = page(record);
-        int at = at(record);
-        return (int) INT.get(page, at + ID + idLength(page, at) + index * width) & (-1 >>> (32 - 8 * width));
+        return bits(page, firstBit(page, at(record)) + (long) index * width, width);
     }
 
     /** Overwrites nothing of the record but this neighborhood. */
     private void set(int record, int index, int neighborhood, int width) {
         byte[] page = page(record);
-        int at = at(record);
-        int from = at + ID + idLength(page, at) + index * width;
-        int rest = neighborhood;
-        for (int i = 0; i < width; i++) {
-            page[from + i] = (byte) rest;
-            rest >>>= 8;
-        }
+        long bit = firstBit(page, at(record)) + (long) index * width;
+        int at = (int) (bit >>> 3);
+        long others = (long) LONG.get(page, at) & ~(((1L << width) - 1) << (bit & 7));
+        LONG.set(page, at, others | (long) neighborhood << (bit & 7));
+    }
+
+    private void setCount(int record, int count, int width) {
+        INT.set(page(record), at(record) + COUNT, count << WIDTH_BITS | (width - 1));
+    }
+
+    private static int count(byte[] page, int at) {
+        return (int) INT.get(page, at + COUNT) >>> WIDTH_BITS;
+    }
+
+    private static int width(byte[] page, int at) {
+        return (page[at + COUNT] & ((1 << WIDTH_BITS) - 1)) + 1;
+    }
+
+    /** Where the neighborhoods begin, in bits from the start of the page. */
+    private static long firstBit(byte[] page, int at) {
+        return 8L * (at + ID + idLength(page, at));
+    }
+
+    private static int bits(byte[] page, long bit, int width) {
+        return (int) ((long) LONG.get(page, (int) (bit >>> 3)) >>> (bit & 7)) & (-1 >>> (Integer.SIZE - width));
     }
 
     private int allocate(int size) {
@@ -299,8 +312,9 @@ final class EntityRecords {
             ends = Arrays.copyOf(ends, larger);
             waste = Arrays.copyOf(waste, larger);
         }
-        pages[page] = new byte[size];
-        pageBytes += size;
+        // a neighborhood is read as a whole long, also the last one of a page
+        pages[page] = new byte[size + Long.BYTES];
+        pageBytes += pages[page].length;
         return page;
     }
 
