@@ -62,7 +62,7 @@ class BooksIT {
         round.awaitSent(OFFERED_PER_SECOND);
         try (Growth growth = new Growth(stack.wiring(), Set.of(), SETTLE, line -> {
             System.out.println(line);
-            if (line.endsWith("publications go there")) {
+            if (line.contains("publications go there")) {
                 stack.routers().killOne();
             }
         })) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
@@ -62,6 +63,11 @@ final class RouterMetrics {
     /** Adds a router of this process, which says how many publications it is behind. */
     void routes(Supplier<Number> lag) {
         lags.add(lag);
+    }
+
+    /** Says whether publications go to a generation that is not routed yet; {@link #lag} does not see them. */
+    void switches(BooleanSupplier switching) {
+        gauge("hereabouts.router.switching", () -> switching.getAsBoolean() ? 1 : 0);
     }
 
     void routesNoMore(Supplier<Number> lag) {

@@ -29,7 +29,7 @@ public final class Routers implements AutoCloseable, HealthCheck {
      */
     public static Routers launch(RouterConfig config, MeterRegistry registry) throws InterruptedException {
         RouterMetrics metrics = new RouterMetrics(registry);
-        return new Routers(
+        PerGeneration<Router> routers =
                 PerGeneration.start("hereabouts-router", config.kafka(), config.topics(), new PerGeneration.Parts<>() {
                     @Override
                     public Router start(Generation generation, boolean isCurrent) {
@@ -40,7 +40,9 @@ public final class Routers implements AutoCloseable, HealthCheck {
                     public void becomeCurrent(Router router) {
                         router.release();
                     }
-                }));
+                });
+        metrics.switches(() -> routers.generations().switching());
+        return new Routers(routers);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.hereabouts.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.GenerationsTopic;
@@ -9,6 +10,7 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +21,30 @@ import org.junit.jupiter.api.Test;
 class RoutersIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
+
+    @Test
+    void shouldShowThatPublicationsWaitUntilAGrowthIsFinished() throws Exception {
+        TopicCatalogue topics = TopicCatalogue.withPartitions(1);
+        Generations switched =
+                Generations.only(topics.generation()).preparing(2).switched();
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        try (TestKafka broker = TestKafka.start();
+                Started started = new Started()) {
+            KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+            TopicAdmin admin = started.add(new TopicAdmin(kafka, topics));
+            admin.create(topics.fixed());
+            admin.create(topics.at(switched.published()).ofGeneration());
+            started.add(Routers.launch(RouterConfig.defaults(kafka, topics), meters));
+            Gauge switching = meters.get("hereabouts.router.switching").gauge();
+            assertThat(switching.value()).isZero();
+
+            GenerationsTopic.write(kafka, topics, switched);
+            await().atMost(SOON).until(() -> switching.value() == 1);
+
+            GenerationsTopic.write(kafka, topics, switched.grown());
+            await().atMost(SOON).until(() -> switching.value() == 0);
+        }
+    }
 
     @Test
     void shouldGoOnWithTheNextGenerationWhenAGrowthEndsWhileItStarts() throws Exception {

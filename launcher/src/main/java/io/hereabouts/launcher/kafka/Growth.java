@@ -91,7 +91,12 @@ public final class Growth implements AutoCloseable {
             now = switchOver(now);
         }
         if (now.switching()) {
-            now = finish(now);
+            try {
+                now = finish(now);
+            } catch (TimeoutException e) {
+                throw new TimeoutException(
+                        e.getMessage() + "; new publications are not delivered until the growth is finished");
+            }
         }
         retire(now);
         progress.accept(
@@ -169,7 +174,8 @@ public final class Growth implements AutoCloseable {
         awaitEdges("whose interests are not all active in " + next, lease -> lease.ready() >= next.number());
         Generations switched = now.switched();
         GenerationsTopic.write(wiring.kafka(), topics, switched);
-        progress.accept("all interests are active in " + next + ": publications go there");
+        progress.accept("all interests are active in " + next
+                + ": publications go there, and are delivered when it takes over");
         return switched;
     }
 

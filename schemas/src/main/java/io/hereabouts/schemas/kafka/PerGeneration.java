@@ -116,6 +116,11 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
         return part == null ? running.firstEntry().getValue() : part;
     }
 
+    /** The generations there are, as far as this process has heard. */
+    public Generations generations() {
+        return topic.now();
+    }
+
     /** Never throws: an executor does not repeat a task that did. */
     private void adaptAndGoOn() {
         try {
