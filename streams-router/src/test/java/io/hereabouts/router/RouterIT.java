@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -265,6 +267,27 @@ class RouterIT {
         assertThatThrownBy(() -> Router.launch(RouterConfig.defaults(kafka, more), new SimpleMeterRegistry()))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContainingAll("has 3 partitions, expected 4", "hereabouts topics grow --partitions 4");
+    }
+
+    @Test
+    void shouldRefuseToStartWhenPartitionsWereAddedInPlaceAndSayWhatToDo() throws Exception {
+        TopicCatalogue topics = topics("added.");
+        try (Admin admin = Admin.create(kafka.base("test-adds"))) {
+            admin.createPartitions(Map.of(topics.publications(), NewPartitions.increaseTo(8)))
+                    .all()
+                    .get();
+            Awaitility.await()
+                    .until(() ->
+                            admin.describeTopics(List.of(topics.publications())).allTopicNames().get().values().stream()
+                                    .allMatch(topic -> topic.partitions().size() == 8));
+        }
+
+        assertThatThrownBy(() -> Router.launch(RouterConfig.defaults(kafka, topics), new SimpleMeterRegistry()))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContainingAll(
+                        "added.publications has 8 partitions, expected 3",
+                        "make it anew",
+                        "hereabouts topics grow --partitions 8");
     }
 
     private static long remaining(SimpleMeterRegistry meters) {
