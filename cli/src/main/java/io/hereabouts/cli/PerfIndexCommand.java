@@ -58,10 +58,13 @@ final class PerfIndexCommand implements Callable<Integer> {
             description = "of the JVM that each contender has to itself; default ${DEFAULT-VALUE}")
     private int heap;
 
+    @Option(names = "--no-stores", description = "leave out Kafka Streams' stores, which take most of the time")
+    private boolean noStores;
+
     @Override
     public Integer call() throws Exception {
-        IndexParameters parameters =
-                PerfOutput.checked(() -> new IndexParameters(output.seed, pairs, fanOuts, filterSizes, rounds, heap));
+        IndexParameters parameters = PerfOutput.checked(
+                () -> new IndexParameters(output.seed, pairs, fanOuts, filterSizes, rounds, heap, !noStores));
         return PerfCommand.report(() -> IndexBenchmark.run(parameters, output.progress()), output);
     }
 }

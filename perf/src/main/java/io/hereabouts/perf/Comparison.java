@@ -51,7 +51,7 @@ public final class Comparison {
             Target target = now.get(then.of());
             if (target == null) {
                 worse.add(then.of() + " is gone");
-            } else if (!(target.measured() <= then.measured() * tolerance)) {
+            } else if (!(target.measured() <= tolerated(then))) {
                 worse.add("%s: %s instead of %s %s"
                         .formatted(
                                 then.of(),
@@ -61,6 +61,11 @@ public final class Comparison {
             }
         }
         return worse;
+    }
+
+    /** A multiple of what was nothing or less, as a difference can be, means nothing: then its target decides. */
+    private double tolerated(Target then) {
+        return then.measured() > 0 ? then.measured() * tolerance : Math.max(then.measured(), then.limit());
     }
 
     /** A line for each figure, where the runs differ, and what became worse. */

@@ -48,6 +48,13 @@ class ComparisonTest {
     }
 
     @Test
+    void shouldJudgeByItsTargetWhatWasNothingOrLess() {
+        assertThat(Comparison.of(result(-0.01), result(-0.01), 1.3).worse()).isEmpty();
+        assertThat(Comparison.of(result(0), result(10), 1.3).worse()).isEmpty();
+        assertThat(Comparison.of(result(-0.01), result(10.1), 1.3).worse()).hasSize(1);
+    }
+
+    @Test
     void shouldFindWorseWhatIsGoneAndBooksThatDoNotBalance() {
         Result gone = result(HERE, "3", 4, Map.of("another", 1.0));
 

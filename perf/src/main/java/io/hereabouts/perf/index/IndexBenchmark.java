@@ -67,7 +67,7 @@ public final class IndexBenchmark {
             if (shape.fanOut() <= IndexParameters.FAN_OUT) {
                 result.target(Target.atMost(MOST_NANOS, index.nanos()));
             }
-            for (Keeping other : List.of(Keeping.MAP, Keeping.STORE, Keeping.ROCKS)) {
+            for (Keeping other : parameters.baselines()) {
                 Weighed weighed = measure(name, other, shape, 0);
                 result.figure(Measurement.ratio(
                         name + ": lookup, FilterIndex ÷ " + other.title(), index.nanos(), weighed.nanos()));
@@ -76,8 +76,10 @@ public final class IndexBenchmark {
         Measurement first = null;
         for (IndexShape shape : parameters.filterSizeShapes()) {
             String name = String.format(Locale.ROOT, "neighborhoods of %,d", shape.filterSize());
-            Measurement nanos = measure(name, Keeping.INDEX, shape, 0).nanos();
-            result.target(Target.atMost(MOST_NANOS, nanos));
+            Weighed index = measure(name, Keeping.INDEX, shape, 0);
+            Measurement nanos = index.nanos();
+            result.target(Target.atMost(MOST_BYTES_A_PAIR, bytes(name, Keeping.INDEX, index)))
+                    .target(Target.atMost(MOST_NANOS, nanos));
             if (first == null) {
                 first = nanos;
             } else {

@@ -17,9 +17,16 @@ import java.util.stream.Collectors;
  *     product's index only
  * @param rounds of a second each, after as many that are not counted
  * @param heapMegabytes of each contender's JVM
+ * @param withStores whether Kafka Streams' stores are measured too, which takes most of the time
  */
 public record IndexParameters(
-        long seed, long pairs, List<Integer> fanOuts, List<Integer> filterSizes, int rounds, int heapMegabytes) {
+        long seed,
+        long pairs,
+        List<Integer> fanOuts,
+        List<Integer> filterSizes,
+        int rounds,
+        int heapMegabytes,
+        boolean withStores) {
 
     static final int FILTER_SIZE = 1_000;
     static final int FAN_OUT = 10;
@@ -35,6 +42,11 @@ public record IndexParameters(
         fanOuts.forEach(n -> ranges.check("--fan-outs", n, 1, 1_000));
         filterSizes.forEach(n -> ranges.check("--filter-sizes", n, 1, 1_000_000));
         ranges.throwIfAny();
+    }
+
+    /** What the index is compared with. */
+    List<Keeping> baselines() {
+        return withStores ? List.of(Keeping.MAP, Keeping.STORE, Keeping.ROCKS) : List.of(Keeping.MAP);
     }
 
     /** With all contenders. */
@@ -61,6 +73,7 @@ public record IndexParameters(
         parameters.put("filter-sizes", list(filterSizes));
         parameters.put("rounds", String.valueOf(rounds));
         parameters.put("heap", heapMegabytes + " MiB");
+        parameters.put("stores", withStores ? "with" : "without");
         return new Scenario("index", seed, parameters);
     }
 

@@ -18,7 +18,7 @@ final class IdentityContender {
 
     private IdentityContender() {}
 
-    static Contender start(RouterConfig config, String output) {
+    static StreamsContender start(RouterConfig config, String output) {
         LongAdder processed = new LongAdder();
         ByteArrayDeserializer in = new ByteArrayDeserializer();
         ByteArraySerializer out = new ByteArraySerializer();

@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -52,15 +53,21 @@ final class RouteAudit {
     void router(Consumer<byte[], byte[]> consumer, TopicPartition partition, long from) {
         Map<Integer, BitSet> seen = new HashMap<>();
         read(consumer, partition, from, record -> {
-            if (Keys.isProbe(record.key())) {
-                return;
-            }
-            try {
-                count(Framing.decode(record.value(), Delivery.class), seen);
-            } catch (UndecodableException e) {
-                wrong++;
+            if (!Keys.isProbe(record.key())) {
+                deliveryIn(record).ifPresentOrElse(delivery -> count(delivery, seen), () -> wrong++);
             }
         });
+    }
+
+    /** Empty for a probe, an answer to an interest, or whatever else is no delivery. */
+    static Optional<Delivery> deliveryIn(ConsumerRecord<byte[], byte[]> record) {
+        try {
+            return Keys.isProbe(record.key())
+                    ? Optional.empty()
+                    : Optional.of(Framing.decode(record.value(), Delivery.class));
+        } catch (UndecodableException e) {
+            return Optional.empty();
+        }
     }
 
     private void count(Delivery delivery, Map<Integer, BitSet> seen) {

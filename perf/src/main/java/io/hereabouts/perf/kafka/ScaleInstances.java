@@ -12,6 +12,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +23,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -31,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Routers that come one after the other while publications come at a fixed rate: what share of them each takes, how long
- * nothing was delivered while the partitions were dealt anew, and that nothing was lost. For one thread.
+ * a partition stood still while they were dealt anew, and that nothing was lost. For one thread.
  */
 final class ScaleInstances {
 
@@ -99,11 +102,11 @@ final class ScaleInstances {
             }
             still.look();
         }
+        List<Double> shares = shares(routers, still);
         if (routers.size() > 1) {
             result.figure(new Measurement(
-                    step + " longest time without a delivery while it joins", "ms", List.of(still.longestMillis())));
+                    step + " longest pause of a partition while it joins", "ms", List.of(still.longestMillis())));
         }
-        List<Double> shares = shares(routers, still);
         Measurement largest = new Measurement(
                 step + " largest share ÷ an even one",
                 "×",
@@ -115,7 +118,7 @@ final class ScaleInstances {
         progress.line(String.format(Locale.ROOT, "%s shares %s", step, shares));
     }
 
-    private List<Double> shares(List<Contender> routers, Stillness still) throws InterruptedException {
+    private List<Double> shares(List<Contender> routers, Stillness still) {
         List<Long> before = routers.stream().map(Contender::processed).toList();
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(parameters.seconds())) {
@@ -173,26 +176,29 @@ final class ScaleInstances {
                 .build();
     }
 
-    /** How long nothing was delivered, at most. */
+    /** How long nothing was delivered of one partition of publications, at most. */
     private final class Stillness {
-        private final Consumer<byte[], byte[]> ends;
-        private long end = -1;
-        private long since = System.nanoTime();
+        private final Consumer<byte[], byte[]> consumer;
+        private final long[] since = new long[ScaleParameters.PARTITIONS];
         private long longest;
 
-        Stillness(Consumer<byte[], byte[]> ends) {
-            this.ends = ends;
-            ends.assign(List.of(deliveries));
+        Stillness(Consumer<byte[], byte[]> consumer) {
+            this.consumer = consumer;
+            consumer.assign(List.of(deliveries));
+            consumer.seekToEnd(List.of(deliveries));
+            var unused = consumer.position(deliveries);
+            Arrays.fill(since, System.nanoTime());
         }
 
-        void look() throws InterruptedException {
-            long now = ends.endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L);
-            if (now > end) {
-                longest = Math.max(longest, System.nanoTime() - since);
-                end = now;
-                since = System.nanoTime();
+        void look() {
+            ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(LOOK_MILLIS));
+            long now = System.nanoTime();
+            for (long last : since) {
+                longest = Math.max(longest, now - last);
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            for (ConsumerRecord<byte[], byte[]> record : records) {
+                RouteAudit.deliveryIn(record).ifPresent(delivery -> since[delivery.getPartition()] = now);
+            }
         }
 
         double longestMillis() {

@@ -23,6 +23,7 @@ final class SteadyLoad implements AutoCloseable {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     private final Thread thread = new Thread(this::run, "perf-load");
+    private final long begin = System.nanoTime();
     private volatile boolean over;
 
     private SteadyLoad(Producer<byte[], byte[]> producer, List<ProducerRecord<byte[], byte[]>> records, int rate) {
@@ -44,10 +45,9 @@ final class SteadyLoad implements AutoCloseable {
     }
 
     private void run() {
-        long begin = System.nanoTime();
         long n = 0;
         while (!over && failure.get() == null) {
-            long due = (long) ((System.nanoTime() - begin) * perNano);
+            long due = due();
             for (; n < due && !over; n++) {
                 var unused = producer.send(records.get((int) (n % records.size())), (ack, failed) -> {
                     if (failed == null) {
@@ -60,6 +60,11 @@ final class SteadyLoad implements AutoCloseable {
             }
             LockSupport.parkNanos(STEP_NANOS);
         }
+    }
+
+    /** How many were due until now, sent or not. */
+    long due() {
+        return (long) ((System.nanoTime() - begin) * perNano);
     }
 
     /** How many it has handed to the producer. */

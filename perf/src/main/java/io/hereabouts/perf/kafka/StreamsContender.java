@@ -4,6 +4,9 @@ import io.hereabouts.perf.process.WorkFolder;
 import io.hereabouts.router.RouterConfig;
 import java.time.Duration;
 import java.util.Properties;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
@@ -18,6 +21,7 @@ final class StreamsContender implements Contender {
     private final RouterConfig config;
     private final LongAdder processed;
     private final KafkaStreams streams;
+    private final CountDownLatch running = new CountDownLatch(1);
     private final @Nullable WorkFolder state;
 
     private StreamsContender(
@@ -26,6 +30,11 @@ final class StreamsContender implements Contender {
         this.processed = processed;
         this.streams = streams;
         this.state = state;
+        streams.setStateListener((now, before) -> {
+            if (now == KafkaStreams.State.RUNNING) {
+                running.countDown();
+            }
+        });
     }
 
     /**
@@ -34,15 +43,23 @@ final class StreamsContender implements Contender {
      * @param processed counts the records that the topology has processed
      * @param state where its stores are, removed with it; null if it has none
      */
-    static Contender start(
+    static StreamsContender start(
             RouterConfig config,
             Topology topology,
             Properties settings,
             LongAdder processed,
             @Nullable WorkFolder state) {
-        KafkaStreams streams = new KafkaStreams(topology, settings);
-        streams.start();
-        return new StreamsContender(config, processed, streams, state);
+        StreamsContender contender =
+                new StreamsContender(config, processed, new KafkaStreams(topology, settings), state);
+        contender.streams.start();
+        return contender;
+    }
+
+    /** Waits until it has its partitions. */
+    void awaitRunning(Duration timeout) throws InterruptedException, TimeoutException {
+        if (!running.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new TimeoutException(applicationId() + " is " + streams.state() + " after " + timeout);
+        }
     }
 
     @Override

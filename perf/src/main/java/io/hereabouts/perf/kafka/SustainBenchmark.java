@@ -32,7 +32,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * A router with a large index: how long it takes from its start until it routes, against a bare consumer that reads the
- * same filters; and whether it holds a rate of publications, each of which goes to one edge. For one thread.
+ * same filters and against the identity topology, which reads none; and whether it holds a rate of publications, each of which goes to one edge. For one thread.
  */
 public final class SustainBenchmark implements AutoCloseable {
 
@@ -103,24 +103,29 @@ public final class SustainBenchmark implements AutoCloseable {
         List<Double> router = new ArrayList<>();
         List<Double> loading = new ArrayList<>();
         List<Double> bare = new ArrayList<>();
+        List<Double> identity = new ArrayList<>();
         for (int i = 0; i < parameters.loads(); i++) {
             // another group each time, so that none of them waits for members of the one before
             SimpleMeterRegistry registry = new SimpleMeterRegistry();
             router.add(routerMillis("load-" + i, registry));
             loading.add(registry.get("hereabouts.router.load").timer().totalTime(TimeUnit.MILLISECONDS));
             bare.add(bareMillis());
+            identity.add(identityMillis("identity-" + i));
             progress.line(String.format(
                     Locale.ROOT, "start %d: router %.0f ms, bare consumer %.0f ms", i + 1, router.get(i), bare.get(i)));
         }
         Measurement started = new Measurement("start: router, until it routes", "ms", router);
         Measurement loaded = new Measurement("start: of that, loading filters", "ms", loading);
         Measurement read = new Measurement("start: bare consumer, until it has read the filters", "ms", bare);
+        Measurement empty = new Measurement("start: identity topology, which loads nothing", "ms", identity);
         Measurement ratio = Measurement.ratio("start: router ÷ bare consumer", started, read);
         result.figure(started)
                 .figure(loaded)
                 .figure(read)
+                .figure(empty)
                 .figure(ratio)
                 .figure(Measurement.ratio("start: loading filters ÷ bare consumer", loaded, read))
+                .figure(Measurement.ratio("start: identity topology ÷ bare consumer", empty, read))
                 .target(Target.atMost(MOST_TIMES_CONSUMER, ratio));
     }
 
@@ -129,6 +134,15 @@ public final class SustainBenchmark implements AutoCloseable {
         long begin = System.nanoTime();
         try (Router router = Router.launch(config(name), registry)) {
             router.awaitRunning(START_TIMEOUT);
+            return (System.nanoTime() - begin) / 1e6;
+        }
+    }
+
+    /** What Kafka Streams needs to start at all. There are no publications yet, so nothing is written. */
+    private double identityMillis(String name) throws InterruptedException, TimeoutException {
+        long begin = System.nanoTime();
+        try (StreamsContender identity = IdentityContender.start(config(name), topics.deadLetters())) {
+            identity.awaitRunning(START_TIMEOUT);
             return (System.nanoTime() - begin) / 1e6;
         }
     }
@@ -194,7 +208,7 @@ public final class SustainBenchmark implements AutoCloseable {
             }
             requireAlive(router);
             // counted from when they were due, so that a producer that is held up does not hide it
-            behind.add((load.sent() - router.processed()) / (double) parameters.rate());
+            behind.add((load.due() - router.processed()) / (double) parameters.rate());
             if (s % 30 == 0) {
                 progress.line(
                         String.format(Locale.ROOT, "%d s: %,d sent, %.3f s behind", s, load.sent(), behind.get(s - 1)));
