@@ -230,15 +230,17 @@ public record TopicCatalogue(
     public String wrongPartitions(TopicSpec topic, int found) {
         String wrong = "has " + found + " partitions, expected " + topic.partitions();
         boolean isSet = List.of(publications(), filters(), entities()).contains(topic.name());
-        if (!isSet || found < 1) {
-            return wrong;
-        }
         String set = wrong + ": set topics.partitions=" + found;
         String grow = "run 'hereabouts topics grow --partitions " + Math.max(found, topic.partitions()) + "'";
-        return found < topic.partitions()
-                ? set + " and " + grow
-                : set + " if it was made so; if partitions were added to it, which misroutes, make it anew"
-                        + " (docs/what-is-lost.md) and " + grow;
+        if (isSet && found > 0 && found < topic.partitions()) {
+            return set + " and " + grow;
+        }
+        boolean mayGrow =
+                isSet && !topic.name().equals(entities()) && generation().number() == 1;
+        return mayGrow && found > topic.partitions()
+                ? set + " if it was made so; if partitions were added to it, which misroutes, make it anew"
+                        + " (docs/what-is-lost.md) and " + grow
+                : wrong;
     }
 
     /** The topic that an edge creates for itself. */
