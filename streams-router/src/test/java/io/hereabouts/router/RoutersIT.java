@@ -22,18 +22,16 @@ class RoutersIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
+    private final TopicCatalogue topics = TopicCatalogue.withPartitions(1);
+    private final Generations switched =
+            Generations.only(topics.generation()).preparing(2).switched();
+
     @Test
     void shouldShowThatPublicationsWaitUntilAGrowthIsFinished() throws Exception {
-        TopicCatalogue topics = TopicCatalogue.withPartitions(1);
-        Generations switched =
-                Generations.only(topics.generation()).preparing(2).switched();
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         try (TestKafka broker = TestKafka.start();
                 Started started = new Started()) {
-            KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
-            TopicAdmin admin = started.add(new TopicAdmin(kafka, topics));
-            admin.create(topics.fixed());
-            admin.create(topics.at(switched.published()).ofGeneration());
+            KafkaConnection kafka = withBothGenerations(broker);
             started.add(Routers.launch(RouterConfig.defaults(kafka, topics), meters));
             Gauge switching = meters.get("hereabouts.router.switching").gauge();
             assertThat(switching.value()).isZero();
@@ -48,9 +46,6 @@ class RoutersIT {
 
     @Test
     void shouldGoOnWithTheNextGenerationWhenAGrowthEndsWhileItStarts() throws Exception {
-        TopicCatalogue topics = TopicCatalogue.withPartitions(1);
-        Generations switched =
-                Generations.only(topics.generation()).preparing(2).switched();
         CompletableFuture<Void> loads = new CompletableFuture<>();
         CompletableFuture<Void> mayLoad = new CompletableFuture<>();
         // while a member is stuck, nobody gets into the group of the first generation
@@ -61,10 +56,7 @@ class RoutersIT {
         };
         try (TestKafka broker = TestKafka.start();
                 Started started = new Started()) {
-            KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
-            TopicAdmin admin = started.add(new TopicAdmin(kafka, topics));
-            admin.create(topics.fixed());
-            admin.create(topics.at(switched.published()).ofGeneration());
+            KafkaConnection kafka = withBothGenerations(broker);
             RouterConfig config = RouterConfig.defaults(kafka, topics);
             started.add(Router.launch(config, new SimpleMeterRegistry(), stuck));
             assertThat(loads).succeedsWithin(SOON);
@@ -80,5 +72,14 @@ class RoutersIT {
 
             assertThat(notReady.get()).isEmpty();
         }
+    }
+
+    private KafkaConnection withBothGenerations(TestKafka broker) throws Exception {
+        KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(topics.fixed());
+            admin.create(topics.at(switched.published()).ofGeneration());
+        }
+        return kafka;
     }
 }

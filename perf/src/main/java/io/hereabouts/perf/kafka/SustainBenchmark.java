@@ -32,7 +32,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * A router with a large index: how long it takes from its start until it routes, against a bare consumer that reads the
- * same filters and against the identity topology, which reads none; and whether it holds a rate of publications, each of which goes to one edge. For one thread.
+ * same filters and against the identity topology, which reads none; and whether it holds a rate of publications, each of
+ * which goes to one edge. For one thread.
  */
 public final class SustainBenchmark implements AutoCloseable {
 
