@@ -46,7 +46,7 @@ final class NeighborhoodTable {
         }
         tails[code] = id.tail();
         routes.create(code, id.handle());
-        slots[slotOf(routes.handle(code), tails[code])] = code + 1;
+        slots[slotOf(id.handle(), id.tail())] = code + 1;
         size++;
         return code;
     }

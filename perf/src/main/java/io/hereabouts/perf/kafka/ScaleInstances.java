@@ -92,6 +92,8 @@ final class ScaleInstances {
             List<Contender> routers, SteadyLoad load, Admin admin, Consumer<byte[], byte[]> ends, Result.Builder result)
             throws MeasurementException, InterruptedException, ExecutionException {
         String step = "instances " + routers.size() + ":";
+        ends.assign(List.of(deliveries));
+        ends.seek(deliveries, ends.endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L));
         Stillness still = new Stillness(ends);
         long begin = System.nanoTime();
         while (!isDealt(admin, routers.size())
@@ -177,16 +179,13 @@ final class ScaleInstances {
     }
 
     /** How long nothing was delivered of one partition of publications, at most. */
-    private final class Stillness {
+    private static final class Stillness {
         private final Consumer<byte[], byte[]> consumer;
         private final long[] since = new long[ScaleParameters.PARTITIONS];
         private long longest;
 
         Stillness(Consumer<byte[], byte[]> consumer) {
             this.consumer = consumer;
-            consumer.assign(List.of(deliveries));
-            consumer.seekToEnd(List.of(deliveries));
-            var unused = consumer.position(deliveries);
             Arrays.fill(since, System.nanoTime());
         }
 
