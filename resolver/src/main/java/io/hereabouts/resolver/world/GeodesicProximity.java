@@ -30,6 +30,8 @@ final class GeodesicProximity {
     private static final int FEW = 16;
     private static final double NEAR_POLE = 85;
     private static final double MOST_RISE = 0.05;
+    /** In metres. The equator never rises, but along enough of it the distance of a point rises before it falls. */
+    private static final double LONGEST_FLAT = 1_000_000;
 
     private final Envelope box;
     private final List<Edge> edges;
@@ -94,7 +96,8 @@ final class GeodesicProximity {
 
     private static boolean isFlat(Edge edge, double metres) {
         double allowed = (0.001 + 1e-6 * metres) / 4;
-        return edge.rise() <= (edge.mostNorthOrSouth() > NEAR_POLE ? allowed : Math.max(MOST_RISE, allowed));
+        return edge.rise() <= (edge.mostNorthOrSouth() > NEAR_POLE ? allowed : Math.max(MOST_RISE, allowed))
+                && edge.length() <= LONGEST_FLAT;
     }
 
     /**

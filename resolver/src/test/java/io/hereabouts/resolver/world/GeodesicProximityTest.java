@@ -65,6 +65,17 @@ final class GeodesicProximityTest {
         }
     }
 
+    /** Such an edge does not curve, but leads away from a point before it comes back to it from the other side. */
+    @ParameterizedTest
+    @CsvSource({"-180, 0, 180, 0, 90, 0.001", "-170, 0, 170, 0, 160, -2", "10, -90, 10, 90, 10.001, 80"})
+    void shouldBeRightBesideEdgesAlongTheEquatorOrAMeridian(
+            double lon1, double lat1, double lon2, double lat2, double lon, double lat) {
+        GeometryFactory factory = new GeometryFactory();
+        check(
+                factory.createLineString(new Coordinate[] {new Coordinate(lon1, lat1), new Coordinate(lon2, lat2)}),
+                factory.createPoint(new Coordinate(lon, lat)));
+    }
+
     private static void check(Geometry a, Geometry b) {
         double distance = OracleDistance.metres(a, b, Double.POSITIVE_INFINITY);
         double tolerance = 0.001 + 1e-6 * distance;
