@@ -79,11 +79,28 @@ final class InlineGeometry {
             throw new InvalidDescriptorException(
                     path, "expected a GeoJSON geometry, found " + DescriptorParser.brief(node));
         }
+        for (JsonNode coordinates : node.findValues("coordinates")) {
+            if (!coordinates.isEmpty()) {
+                checkPositions(coordinates, path);
+            }
+        }
         try {
             return checked(new GeoJsonReader().read(node.toString()), path);
         } catch (ParseException | RuntimeException e) {
             // GeoJsonReader answers some malformed coordinates with ClassCastException or NullPointerException
             throw new InvalidDescriptorException(path, "not a GeoJSON geometry: " + e.getMessage());
+        }
+    }
+
+    /** The reader would take a number that is missing for 0 (RFC 7946 §3.1.1 asks for two or more). */
+    private static void checkPositions(JsonNode list, String path) throws InvalidDescriptorException {
+        if (list.path(0).isArray()) {
+            for (JsonNode part : list) {
+                checkPositions(part, path);
+            }
+        } else if (!list.path(0).isNumber() || !list.path(1).isNumber()) {
+            throw new InvalidDescriptorException(
+                    path, "expected a position [lon, lat], found " + DescriptorParser.brief(list));
         }
     }
 

@@ -109,6 +109,15 @@ record BadDescriptor(String json, String path, String problem, boolean schema) {
                         "expected a GeoJSON geometry"),
                 byParser(
                         reference("{\"geometry\":{}}"), "$.stages[0].references[0].geometry", "not a GeoJSON geometry"),
+                byParser(
+                        reference("{\"geometry\":{\"type\":\"Point\",\"coordinates\":[13.4]}}"),
+                        "$.stages[0].references[0].geometry",
+                        "expected a position [lon, lat], found [13.4]"),
+                byParser(
+                        reference("{\"geometry\":{\"type\":\"GeometryCollection\",\"geometries\":"
+                                + "[{\"type\":\"LineString\",\"coordinates\":[[13,52],[]]}]}}"),
+                        "$.stages[0].references[0].geometry",
+                        "expected a position [lon, lat], found []"),
                 byParser(reference("{\"geometry\":{\"type\":\"Point\"}}"), "$.stages[0].references[0].geometry", ""),
                 byParser(
                         reference("{\"geometry\":{\"type\":\"Point\",\"coordinates\":[]}}"),
