@@ -32,7 +32,9 @@ class FilterRegistrySimulationTest {
     private static final long RETRY = 80_000;
 
     static LongStream seeds() {
-        return LongStream.concat(LongStream.rangeClosed(1, 200), LongStream.of(new Random().nextLong()));
+        long seed = Long.getLong("hereabouts.resolver.seed", new Random().nextLong());
+        System.out.println("FilterRegistrySimulationTest: random seed " + seed);
+        return LongStream.concat(LongStream.rangeClosed(1, 200), LongStream.of(seed));
     }
 
     @ParameterizedTest

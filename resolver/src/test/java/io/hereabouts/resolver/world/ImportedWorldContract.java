@@ -85,6 +85,25 @@ public abstract class ImportedWorldContract {
     }
 
     @Test
+    void shouldRelateToACapRoundThePole() throws Exception {
+        importText(String.join(
+                "\n",
+                feature(
+                        "zone",
+                        "zone",
+                        "{\"type\":\"Polygon\",\"coordinates\":[[[-180,80],[180,80],[180,90],[-180,90],[-180,80]]]}"),
+                feature("in-east", "mast", point(179, 85)),
+                feature("in-west", "mast", point(-100, 89.9)),
+                feature("near", "mast", point(-179, 79.9)),
+                feature("far", "mast", point(0, 79.8))));
+
+        assertThat(resolve("mast", "{\"relation\":\"within\"}")).containsExactly("in-east", "in-west");
+        // 0.1° of latitude are about 11.2 km
+        assertThat(resolve("mast", "{\"relation\":\"dwithin\",\"distance\":12000}"))
+                .containsExactly("in-east", "in-west", "near");
+    }
+
+    @Test
     void shouldReplaceWhatIsImportedAgain() throws Exception {
         importText(feature("zone", "zone", point(1)) + "\n" + feature("a", "pole", point(2)));
         importText(feature("a", "mast", point(3)));
@@ -188,7 +207,11 @@ public abstract class ImportedWorldContract {
     }
 
     private static String point(double lon) {
-        return "{\"type\":\"Point\",\"coordinates\":[" + lon + ",5.0]}";
+        return point(lon, 5);
+    }
+
+    private static String point(double lon, double lat) {
+        return "{\"type\":\"Point\",\"coordinates\":[" + lon + "," + lat + "]}";
     }
 
     private static String feature(String id, String category, String geometry) {
