@@ -231,7 +231,7 @@ public final class Antimeridian {
      */
     private static Geometry moved(Geometry part, double west) {
         Geometry moved = part.copy();
-        moved.apply((CoordinateFilter) c -> c.x = Math.max(-HALF, Math.min(HALF, c.x - HALF - west)));
+        moved.apply((CoordinateFilter) c -> c.x = Math.max(-HALF, Math.min(HALF, c.x - (west + HALF))));
         moved.geometryChanged();
         return moved;
     }

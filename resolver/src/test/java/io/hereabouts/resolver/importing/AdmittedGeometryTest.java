@@ -64,6 +64,13 @@ final class AdmittedGeometryTest {
     }
 
     @Test
+    void shouldKeepThePositionsOfWhatItCutsToTheLastDigit() {
+        Geometry admitted = AdmittedGeometry.of(geometry("LINESTRING (-179.9 -16, 179.9 -16)"), false)
+                .geometry();
+        assertThat(admitted.getCoordinates()).extracting(c -> c.x).containsExactly(-179.9, -180.0, 180.0, 179.9);
+    }
+
+    @Test
     void shouldCutNothingWhereALineCrossesItself() {
         Geometry admitted = AdmittedGeometry.of(geometry("LINESTRING (170 0, 175 9, 175 0, 170 9, 190 9)"), false)
                 .geometry();
