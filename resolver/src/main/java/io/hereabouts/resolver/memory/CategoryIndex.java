@@ -51,7 +51,11 @@ final class CategoryIndex {
                 nextCome.add(entity);
             }
         }
-        nextCome.addAll(added);
+        for (PhysicalEntity entity : added) {
+            if (!nextGone.remove(entity)) {
+                nextCome.add(entity);
+            }
+        }
         CategoryIndex next = new CategoryIndex(base, nextCome, nextGone);
         int since = nextCome.size() + nextGone.size();
         boolean few = since <= Math.min(MOST_SINCE, base.entities.size() / BASE_TO_SINCE);

@@ -43,6 +43,12 @@ class CategoryIndexTest {
             for (int i = random.nextInt(c < changes / 2 ? 5 : 2); i > 0; i--) {
                 added.add(someEntity(random));
             }
+            // one is replaced by itself
+            if (!all.isEmpty()) {
+                PhysicalEntity same = all.remove(random.nextInt(all.size()));
+                removed.add(same);
+                added.add(same);
+            }
             all.addAll(added);
 
             index = index.with(added, removed);
