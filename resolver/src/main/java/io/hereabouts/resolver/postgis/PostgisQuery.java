@@ -9,10 +9,10 @@ import io.hereabouts.resolver.importing.WorldFile;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -100,19 +100,21 @@ public record PostgisQuery(PostgisConnection database, String sql, String geomet
         }
         String others =
                 columns.stream().map(column -> "s." + quoted(column) + ", ").collect(Collectors.joining());
-        PreparedStatement statement = connection.prepareStatement("SELECT " + others
+        String select = "SELECT " + others
                 + "ST_SRID(g.geom), ST_AsBinary(ST_Force2D(CASE WHEN ST_SRID(g.geom) IN (0, 4326) THEN g.geom"
                 + " ELSE ST_Transform(g.geom, 4326) END))"
                 + " FROM (" + sql + "\n) AS s CROSS JOIN LATERAL (SELECT s." + quoted(geometry)
-                + "::geometry AS geom) AS g");
+                + "::geometry AS geom) AS g";
+        // not prepared: a question mark is an operator of jsonb and hstore, no parameter
+        Statement statement = connection.createStatement();
         statement.setFetchSize(FETCH);
-        return new QueryRows(connection, statement.executeQuery(), columns, progress);
+        return new QueryRows(connection, statement.executeQuery(select), columns, progress);
     }
 
     private List<String> columns(Connection connection) throws SQLException {
         // the line feed ends a comment that the query may end with
-        try (PreparedStatement statement = connection.prepareStatement("SELECT * FROM (" + sql + "\n) AS s LIMIT 0");
-                ResultSet none = statement.executeQuery()) {
+        try (Statement statement = connection.createStatement();
+                ResultSet none = statement.executeQuery("SELECT * FROM (" + sql + "\n) AS s LIMIT 0")) {
             ResultSetMetaData row = none.getMetaData();
             List<String> columns = new ArrayList<>();
             for (int i = 1; i <= row.getColumnCount(); i++) {

@@ -71,6 +71,13 @@ final class PostgisQueryIT {
     }
 
     @Test
+    void shouldTakeAQuestionMarkForAnOperator() throws Exception {
+        assertThat(read("SELECT id, geom, kinds AS category FROM place WHERE to_jsonb(kinds) ? 'zone/green'")
+                        .ids())
+                .containsExactly("p");
+    }
+
+    @Test
     void shouldReadGeographyFromAnotherColumn() throws Exception {
         PostgisQuery query = new PostgisQuery(
                 connection(database.url()),
