@@ -16,8 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Which files {@code world import} reads, and by which rules. */
 final class ImportOptions {
@@ -80,6 +83,9 @@ final class ImportOptions {
     @Option(names = "--repair", description = "mend invalid geometries as far as that is possible; they are counted")
     private boolean repair;
 
+    @Spec
+    private CommandSpec spec;
+
     private enum Repeated {
         LAST(ImportRules.RepeatedIds.LAST_WINS),
         FIRST(ImportRules.RepeatedIds.FIRST_WINS),
@@ -110,6 +116,7 @@ final class ImportOptions {
         }
         try {
             if (manifest != null) {
+                refuseRules();
                 return WorldManifest.parse(Files.readString(manifest), manifest.resolveSibling(""));
             }
             CsvLayout layout = csv.layout();
@@ -127,6 +134,16 @@ final class ImportOptions {
             throw new InputException("cannot be read: " + e.getMessage());
         } catch (IllegalArgumentException e) {
             throw new InputException((manifest == null ? "" : "--manifest " + manifest + ": ") + e.getMessage());
+        }
+    }
+
+    private void refuseRules() throws InputException {
+        for (OptionSpec option : spec.options()) {
+            if (!option.longestName().equals("--manifest")
+                    && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new InputException(
+                        option.longestName() + " has no effect with --manifest, which has the rules of each file");
+            }
         }
     }
 

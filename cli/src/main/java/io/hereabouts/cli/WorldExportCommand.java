@@ -79,6 +79,9 @@ final class WorldExportCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new InputException("--output " + output + ": cannot be written: " + e.getMessage());
         }
+        if (spec.commandLine().getOut().checkError()) {
+            throw new FailedException("standard output cannot be written");
+        }
         spec.commandLine().getErr().println(entities.size() + " entities exported");
         return 0;
     }

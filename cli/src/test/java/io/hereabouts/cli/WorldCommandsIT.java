@@ -9,6 +9,8 @@ import io.hereabouts.resolver.world.WorldChange;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,6 +165,20 @@ class WorldCommandsIT {
         assertThat(kafka("world", "export", "--format", "geojson-seq").out())
                 .isNotEmpty()
                 .isEqualTo(exported);
+    }
+
+    @Test
+    @Order(23)
+    void shouldFailToExportWhereNothingCanBeWritten() {
+        PrintWriter closed = new PrintWriter(new StringWriter());
+        closed.close();
+        StringWriter err = new StringWriter();
+        int code = Hereabouts.commandLine()
+                .setOut(closed)
+                .setErr(new PrintWriter(err, true))
+                .execute("world", "export", "--kafka", stack.kafkaServers());
+        assertThat(code).isEqualTo(1);
+        assertThat(err.toString()).contains("standard output cannot be written").doesNotContain("exported");
     }
 
     @Test

@@ -71,6 +71,9 @@ public final class WorldManifest {
         }
         List<WorldFile> files = new ArrayList<>();
         for (int i = 0; i < manifest.files.size(); i++) {
+            if (manifest.files.get(i) == null) {
+                throw new IllegalArgumentException("$.files[" + i + "]: expected an object, found null");
+            }
             try {
                 files.add(manifest.files.get(i).toFile(folder));
             } catch (IllegalArgumentException e) {
