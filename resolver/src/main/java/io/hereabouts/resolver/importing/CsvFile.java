@@ -112,15 +112,16 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
         }
 
         private RawFeature feature(String position, CSVRecord row) {
-            Map<String, String> columns = row.toMap();
             if (!row.isConsistent()) {
+                // without columns: what is in the place of the id may be something else
                 return RawFeature.bad(
                         position,
                         null,
-                        columns,
+                        Map.of(),
                         "row has " + row.size() + " columns, the header has "
                                 + parser.getHeaderNames().size());
             }
+            Map<String, String> columns = row.toMap();
             try {
                 Geometry geometry = geometry(row);
                 columns.keySet().removeAll(csv.layout.place().columns());

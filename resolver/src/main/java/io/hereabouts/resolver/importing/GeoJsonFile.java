@@ -106,6 +106,9 @@ public record GeoJsonFile(Path file, ImportRules rules) implements WorldFile {
                 if (toFeatures()) {
                     throw malformed("a second list 'features'");
                 }
+                if (token() != null) {
+                    throw malformed("something follows the FeatureCollection");
+                }
                 return null;
             }
             count++;

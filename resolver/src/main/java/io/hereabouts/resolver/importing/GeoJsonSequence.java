@@ -49,7 +49,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements WorldFile
         }
     }
 
-    /** Goes by the first member that tells, since members may be in any order. */
+    /** Goes by the first member that tells: they may be in any order, and a collection may have an id or properties. */
     private static boolean beginsWithFeature(InputStream in) throws IOException {
         try (JsonParser parser = new JsonFactory().createParser(in)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -62,7 +62,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements WorldFile
                     case "type" -> {
                         return parser.getText().equals("Feature");
                     }
-                    case "geometry", "properties", "id" -> {
+                    case "geometry" -> {
                         return true;
                     }
                     case "features" -> {

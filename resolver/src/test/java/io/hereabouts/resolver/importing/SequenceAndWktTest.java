@@ -79,7 +79,8 @@ final class SequenceAndWktTest {
             delimiter = '|',
             value = {
                 "{\"type\":\"Feature\"} | true",
-                "{\"bbox\":[1,[2]],\"properties\":{}} | true",
+                "{\"bbox\":[1,[2]],\"properties\":{},\"geometry\":null} | true",
+                "{\"id\":\"x\",\"properties\":{},\"type\":\"FeatureCollection\"} | false",
                 "{\"bbox\":[1,[2]],\"features\":[],\"type\":\"Feature\"} | false",
                 "{\"name\":\"x\",\"type\":\"FeatureCollection\"} | false",
                 "[] | false",
@@ -115,7 +116,7 @@ final class SequenceAndWktTest {
                 .extracting(c -> c.x)
                 .containsExactly(1.0, 5.0);
         assertThat(read.problems()).hasSize(5);
-        assertThat(read.problems().get(0)).isEqualTo("b: row has 3 columns, the header has 2");
+        assertThat(read.problems().get(0)).isEqualTo("null: row has 3 columns, the header has 2");
         assertThat(read.problems().get(1)).isEqualTo("d: SRID 25833 is not lon/lat WGS 84, which is 4326");
         assertThat(read.problems().get(2)).startsWith("e: not WKT: ");
         assertThat(read.problems().get(3)).isEqualTo("f: not WKT: something follows the geometry");

@@ -88,6 +88,7 @@ final class WorldFilesTest {
                 "{\"type\":\"Feature\"} | expected a FeatureCollection, found 'Feature'",
                 "[1,2] | expected a FeatureCollection",
                 "{\"type\":\"FeatureCollection\"} | found no list 'features'",
+                "{\"features\":[]} {\"features\":[]} | something follows the FeatureCollection",
                 "{\"crs\":{\"properties\":{\"name\":\"EPSG:25833\"}},\"features\":[]} | 'EPSG:25833' is not lon/lat WGS 84"
             })
     void shouldRefuseWhatIsNoFeatureCollection(String text, String problem) {
@@ -164,7 +165,7 @@ final class WorldFilesTest {
         assertThat(bad(features))
                 .containsExactly(
                         "line 7 d3 column 'länge' is not a number: 'nirgends'",
-                        "line 8 d4 row has 2 columns, the header has 4",
+                        "line 8 null row has 2 columns, the header has 4",
                         "line 9 null no id: property 'name' is missing or empty",
                         "line 10 d5 coordinate 13.5 152.6 is outside lon -180..180, lat -90..90");
 
@@ -211,6 +212,7 @@ final class WorldFilesTest {
             delimiter = '|',
             value = {
                 "{} | $.files: expected at least one file",
+                "{\"files\":[null]} | $.files[0]: expected an object",
                 "{\"files\":[{}]} | $.files[0].file: missing",
                 "{\"files\":[{\"file\":\"a\"}]} | $.files[0].category: missing",
                 "{\"files\":[{\"file\":\"a\",\"category\":{}}]} | $.files[0].category: expected one of",
