@@ -47,7 +47,10 @@ final class ResolveCases {
                         .formatted(table(kind), test, filter(kind), category));
     }
 
-    /** Inside, or near the border: as geography, PostGIS 3.3 takes a few points deep inside of a polygon for outside. */
+    /**
+     * Inside, or near the border: as geography, PostGIS 3.3 takes a few points deep inside of a polygon for outside. The
+     * box is for the index; 0.005° are more than 200 m up to 68° of latitude.
+     */
     private static ResolveCase oneStageMetres(Kind kind) {
         return new ResolveCase(
                 "1 stage: detectors within 200 m of" + noun(kind),
@@ -58,8 +61,8 @@ final class ResolveCases {
                 {"references": [REFERENCE], "categories": ["detector"], "where": {"relation": "dwithin", "distance": 200}}""",
                 0,
                 """
-                SELECT c.id FROM %s r JOIN hereabouts.entity c
-                  ON ST_Intersects(c.geom, r.geom) OR ST_DWithin(c.geom::geography, ST_Boundary(r.geom)::geography, 200)
+                SELECT c.id FROM %s r JOIN hereabouts.entity c ON c.geom && ST_Expand(r.geom, 0.005)
+                  AND (ST_Intersects(c.geom, r.geom) OR ST_DWithin(c.geom::geography, ST_Boundary(r.geom)::geography, 200))
                 WHERE %s AND 'detector' = ANY (c.selectors)"""
                         .formatted(kind == Kind.AREA ? SHORT_EDGED : table(kind), filter(kind)));
     }
