@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import com.hivemq.extension.sdk.api.services.Services;
 import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
@@ -206,7 +205,7 @@ class EdgeIT {
                     .disconnectWith()
                     .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                     .send();
-            Services.clientService().invalidateSession("c").join();
+            EdgeStack.endSessionOnceAway("c");
             await().untilAsserted(() ->
                     assertThat(stack.records(stack.topics.publications())).hasSize(1));
         }

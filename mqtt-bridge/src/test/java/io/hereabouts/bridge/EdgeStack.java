@@ -15,6 +15,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.extension.sdk.api.services.Services;
+import com.hivemq.extension.sdk.api.services.session.ClientService;
 import com.hivemq.extension.sdk.api.services.subscription.TopicSubscription;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
@@ -237,6 +238,16 @@ final class EdgeStack implements AutoCloseable {
         return Services.subscriptionStore().getSubscriptions(client).join().stream()
                 .map(TopicSubscription::getTopicFilter)
                 .collect(Collectors.toSet());
+    }
+
+    /**
+     * Ends the session of a client that has sent its DISCONNECT, as an administrator would. Waits until HiveMQ has stored
+     * the disconnect, which would bring back a session that was ended before.
+     */
+    static void endSessionOnceAway(String client) {
+        ClientService clients = Services.clientService();
+        await().until(() -> !clients.getSession(client).join().orElseThrow().isConnected());
+        clients.invalidateSession(client).join();
     }
 
     static String payload(Mqtt5Publish publish) {

@@ -14,7 +14,6 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.Mqtt5Unsubscribe;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAck;
-import com.hivemq.extension.sdk.api.services.Services;
 import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.bridge.ScriptedPipeline.Refusal;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -382,7 +381,7 @@ class SubscribeIT {
                 .sessionExpiryInterval(end == End.BY_ITS_DISCONNECT ? 0 : 60)
                 .send();
         if (end == End.BY_AN_ADMINISTRATOR) {
-            Services.clientService().invalidateSession("sleeper").join();
+            EdgeStack.endSessionOnceAway("sleeper");
         }
         Client again = new Client(edge, "sleeper");
         assertThat(again.mqtt
