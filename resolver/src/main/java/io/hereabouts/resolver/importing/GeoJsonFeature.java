@@ -11,7 +11,7 @@ final class GeoJsonFeature {
 
     static RawFeature read(String position, JsonNode node) {
         JsonNode named = node.path("id");
-        String id = named.isValueNode() && !named.isNull() ? named.asText() : null;
+        String id = named.isValueNode() && !named.isNull() ? JsonProperties.text(named) : null;
         Map<String, String> properties = JsonProperties.texts(node.path("properties"));
         if (!node.path("type").asText().equals("Feature")) {
             return RawFeature.bad(position, id, properties, "expected a Feature");

@@ -111,6 +111,22 @@ final class WorldFilesTest {
     }
 
     @Test
+    void shouldWriteNumbersWithoutAnExponent() throws Exception {
+        ImportRules rules =
+                new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("kind", "zone"), RepeatedIds.REFUSE);
+        String members =
+                """
+                "id": 12345678.0, "properties": {"kind": 5.0, "small": 0.0001, "list": [1e7, 2], "beyond": 1e999}""";
+
+        PhysicalEntity entity =
+                entities(read(geoJson(rules, collection(feature(members))))).get(0);
+
+        assertThat(entity.id().value()).isEqualTo("12345678.0");
+        assertThat(entity.properties().values())
+                .isEqualTo(Map.of("kind", "5.0", "small", "0.0001", "list", "10000000.0\n2", "beyond", "Infinity"));
+    }
+
+    @Test
     void shouldTakeIdAndCategoryFromProperties() throws Exception {
         ImportRules rules = new ImportRules(
                 IdRule.ofProperty("key").withPrefix("zone/"),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.model.entity.EntityProperties;
+import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -47,12 +48,23 @@ public final class JsonProperties {
         object.properties().forEach(member -> {
             JsonNode value = member.getValue();
             if (isText(value)) {
-                texts.put(member.getKey(), value.asText());
+                texts.put(member.getKey(), text(value));
             } else if (value.isArray() && elements(value).allMatch(JsonProperties::isText)) {
-                texts.put(member.getKey(), elements(value).map(JsonNode::asText).collect(Collectors.joining(LIST)));
+                texts.put(
+                        member.getKey(),
+                        elements(value).map(JsonProperties::text).collect(Collectors.joining(LIST)));
             }
         });
         return texts;
+    }
+
+    /** A text, number or truth value as text. A number has no exponent: {@code 1e7} is {@code 10000000.0}. */
+    public static String text(JsonNode value) {
+        if (!value.isFloatingPointNumber() || !Double.isFinite(value.doubleValue())) {
+            return value.asText();
+        }
+        BigDecimal number = value.decimalValue().stripTrailingZeros();
+        return number.setScale(Math.max(1, number.scale())).toPlainString();
     }
 
     private static boolean isText(JsonNode value) {
