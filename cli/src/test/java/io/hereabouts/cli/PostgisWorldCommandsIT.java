@@ -10,6 +10,11 @@ import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,6 +72,34 @@ final class PostgisWorldCommandsIT {
         assertThat(imported(rivers).path("entities").asInt()).isEqualTo(210);
 
         assertThat(version()).isEqualTo(before + 2);
+    }
+
+    @Test
+    void shouldDeleteWithoutMakingIndexes() throws Exception {
+        long before = version();
+        try (Connection connection = DriverManager.getConnection(database.url(), database.user(), database.password());
+                Statement sql = connection.createStatement()) {
+            sql.execute(
+                    """
+                    INSERT INTO hereabouts.entity (id, geom, categories)
+                    SELECT 'tree/' || n, 'SRID=4326;POINT (13 52)', '{tree}' FROM generate_series(1, 1001) n""");
+            String indexed = "SELECT to_regclass('hereabouts.entity_geom_' || md5('tree')) IS NOT NULL";
+
+            run("world", "delete", "tree/1");
+
+            assertThat(version()).isEqualTo(before + 2);
+            assertThat(isTrue(sql, indexed)).isFalse();
+
+            imported("SELECT 'tree/1' AS id, 'tree' AS category, 'SRID=4326;POINT (13 52)'::geometry AS geom");
+
+            assertThat(isTrue(sql, indexed)).isTrue();
+        }
+    }
+
+    private static boolean isTrue(Statement sql, String query) throws SQLException {
+        try (ResultSet row = sql.executeQuery(query)) {
+            return row.next() && row.getBoolean(1);
+        }
     }
 
     private static long version() throws Exception {

@@ -102,6 +102,7 @@ public abstract sealed class WorldTarget implements AutoCloseable {
     private static final class ToPostgis extends WorldTarget {
         private final Wiring wiring;
         private final PostgisWorld world;
+        private boolean mayHaveGrown;
 
         ToPostgis(Wiring wiring) throws WorldUnavailableException {
             this.wiring = wiring;
@@ -111,12 +112,15 @@ public abstract sealed class WorldTarget implements AutoCloseable {
         @Override
         protected void apply(ChangeSet changes) throws WorldUnavailableException {
             world.apply(changes);
+            mayHaveGrown |= !changes.upserts().isEmpty();
         }
 
         @Override
         public void finish() throws WorldUnavailableException {
             super.finish();
-            world.index();
+            if (mayHaveGrown) {
+                world.index();
+            }
             EntityMirror.sync(wiring.kafka(), wiring.topics(), world, acknowledged -> {});
         }
 
