@@ -74,11 +74,11 @@ final class PerfSmokeCommand implements Callable<Integer> {
         return List.of(
                 new Smoke.Part(
                         "index",
-                        () -> IndexRounds.run(output.seed, 1_000_000, 6, 200_000, output.progress()),
+                        () -> IndexRounds.run(output.seed, 1_000_000, 3_000_000, 12, 100_000, output.progress()),
                         List.of(
                                 new Smoke.Ratio("index: heap a pair", "FilterIndex, heap a pair", "", 14),
                                 new Smoke.Ratio(
-                                        "index: CPU of a lookup, FilterIndex ÷ HashMap",
+                                        "index: CPU of a lookup at fan-out 1, FilterIndex ÷ HashMap",
                                         "FilterIndex, lookup, CPU",
                                         "HashMap, lookup, CPU",
                                         1.5))),

@@ -27,7 +27,7 @@ class PerfSmokeIT {
     void shouldFindNothingWorseThanWhatWasCommitted() throws Exception {
         Path result = folder.resolve("smoke.json");
 
-        assertThat(run("perf", "smoke", "--out", result.toString())).isZero();
+        expect(0, "perf", "smoke", "--out", result.toString());
 
         String json = Files.readString(result);
         assertThat(json)
@@ -45,11 +45,11 @@ class PerfSmokeIT {
                                 + Double.parseDouble(found.group()
                                                 .substring(found.group().lastIndexOf(' ') + 1))
                                         / 10));
-        assertThat(run("perf", "compare", tenth.toString(), result.toString())).isEqualTo(1);
-        assertThat(run("perf", "compare", result.toString(), tenth.toString())).isZero();
+        expect(1, "perf", "compare", tenth.toString(), result.toString());
+        expect(0, "perf", "compare", result.toString(), tenth.toString());
     }
 
-    private static int run(String... args) throws IOException, InterruptedException {
+    private static void expect(int exitCode, String... args) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx2g",
@@ -60,7 +60,8 @@ class PerfSmokeIT {
                 Hereabouts.class.getName()));
         command.addAll(List.of(args));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.inputReader(StandardCharsets.UTF_8).lines().forEach(System.out::println);
-        return process.waitFor();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        System.out.print(output);
+        assertThat(process.waitFor()).as("%s", output).isEqualTo(exitCode);
     }
 }

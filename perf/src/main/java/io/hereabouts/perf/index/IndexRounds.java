@@ -25,22 +25,29 @@ public final class IndexRounds {
 
     private IndexRounds() {}
 
-    /** Measures with a fan-out of {@value #FAN_OUT} and neighborhoods of {@value #FILTER_SIZE}. */
-    public static Result run(long seed, int pairs, int rounds, int lookups, Progress progress) {
-        IndexShape shape = new IndexShape(seed, pairs, FAN_OUT, FILTER_SIZE);
-        Result.Builder result = Result.of(new Scenario("index rounds", seed, Map.of("pairs", String.valueOf(pairs))));
+    /**
+     * Measures the heap at a fan-out of {@value #FAN_OUT}, and lookups at a fan-out of 1. Only there do index and map do
+     * the same: the index also matches each neighborhood's topic filter, and how much that weighs against waiting for
+     * memory differs from one processor to the next.
+     *
+     * @param pairs of the index whose heap is measured
+     * @param entities that are looked up; more than a processor's caches hold, or else the ratio tells how much of them
+     *     other work has left
+     */
+    public static Result run(long seed, int pairs, int entities, int rounds, int lookups, Progress progress) {
+        Result.Builder result = Result.of(new Scenario(
+                "index rounds", seed, Map.of("pairs", String.valueOf(pairs), "entities", String.valueOf(entities))));
+        heap(new IndexShape(seed, pairs, FAN_OUT, FILTER_SIZE), result);
+        IndexShape shape = new IndexShape(seed, entities, 1, FILTER_SIZE);
         Map<Keeping, List<Double>> nanos = new LinkedHashMap<>();
         Map<Keeping, IndexContender> contenders = new LinkedHashMap<>();
         for (Keeping keeping : List.of(Keeping.INDEX, Keeping.MAP)) {
             progress.line("filling " + keeping.title());
-            long before = Heap.used();
             IndexContender contender = keeping.open(Path.of(""));
-            long added = shape.fill(contender);
-            double heap = Heap.used() - before;
+            shape.fill(contender);
             contenders.put(keeping, contender);
             nanos.put(keeping, new ArrayList<>());
-            result.figure(new Measurement(keeping.title() + ", heap a pair", "bytes", List.of(heap / added)))
-                    .book(keeping.title() + ", right answers", CHECKED, shape.rightAnswers(contender, CHECKED));
+            result.book(keeping.title() + ", right answers", CHECKED, shape.rightAnswers(contender, CHECKED));
         }
         for (int r = -rounds; r < rounds; r++) {
             for (Map.Entry<Keeping, IndexContender> entry : contenders.entrySet()) {
@@ -52,6 +59,16 @@ public final class IndexRounds {
         }
         nanos.forEach((keeping, of) -> result.figure(new Measurement(keeping.title() + ", lookup, CPU", "ns", of)));
         return result.build();
+    }
+
+    private static void heap(IndexShape shape, Result.Builder result) {
+        String title = Keeping.INDEX.title();
+        long before = Heap.used();
+        IndexContender index = Keeping.INDEX.open(Path.of(""));
+        long added = shape.fill(index);
+        double heap = Heap.used() - before;
+        result.figure(new Measurement(title + ", heap a pair", "bytes", List.of(heap / added)))
+                .book(title + ", right answers at fan-out " + FAN_OUT, CHECKED, shape.rightAnswers(index, CHECKED));
     }
 
     private static double cpuNanos(IndexShape shape, IndexContender contender, long seed, int lookups) {
