@@ -120,6 +120,7 @@ public abstract sealed class WorldTarget implements AutoCloseable {
             super.finish();
             if (mayHaveGrown) {
                 world.index();
+                mayHaveGrown = false;
             }
             EntityMirror.sync(wiring.kafka(), wiring.topics(), world, acknowledged -> {});
         }
