@@ -26,8 +26,8 @@ public final class IndexRounds {
     private IndexRounds() {}
 
     /**
-     * Measures the heap at a fan-out of {@value #FAN_OUT}, and lookups at a fan-out of 1. Only there do index and map do
-     * the same: the index also matches each neighborhood's topic filter, and how much that weighs against waiting for
+     * Measures the heap at a fan-out of {@value #FAN_OUT}, and lookups at a fan-out of 1. There index and map differ
+     * least: the index also matches each neighborhood's topic filter, and how much that weighs against waiting for
      * memory differs from one processor to the next.
      *
      * @param pairs of the index whose heap is measured
