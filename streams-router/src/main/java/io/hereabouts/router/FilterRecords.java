@@ -27,70 +27,47 @@ final class FilterRecords {
     /** An interest that is active after its record was applied. */
     record ActiveInterest(Interest interest, long requestId) {}
 
-    /** The change that a record makes to an index. */
-    @FunctionalInterface
-    interface Change {
-        /** Applies the change; returns the interest of the record if it is active now. */
-        @Nullable
-        ActiveInterest applyTo(FilterIndex index);
-    }
-
-    /** {@linkplain #read Reads} a record and applies it; the index is as it was if the record cannot be read. */
+    /**
+     * Applies a record that is neither a probe nor an Owner.
+     *
+     * @return the interest of the record if it is active now
+     * @throws UndecodableException if the record is not one of {@code filters}; the index is as it was
+     */
     static @Nullable ActiveInterest apply(FilterIndex index, byte[] key, byte @Nullable [] value, Headers headers)
             throws UndecodableException {
-        return read(key, value, headers).applyTo(index);
-    }
-
-    /**
-     * Reads a record that is neither a probe nor an Owner.
-     *
-     * @throws UndecodableException if the record is not one of {@code filters}
-     */
-    static Change read(byte[] key, byte @Nullable [] value, Headers headers) throws UndecodableException {
         if (Keys.isSlice(key)) {
-            return readSlice(Keys.parseSlice(key), value, headers);
+            applySlice(index, Keys.parseSlice(key), value, headers);
+            return null;
         }
         if (Keys.isFilterInterest(key)) {
-            return readInterest(Keys.parseFilterInterest(key), value, headers);
+            return applyInterest(index, Keys.parseFilterInterest(key), value, headers);
         }
         throw new UndecodableException("neither slice nor interest nor owner: a key of " + key.length + " bytes");
     }
 
-    private static Change readSlice(NeighborhoodId neighborhood, byte @Nullable [] value, Headers headers)
+    private static void applySlice(
+            FilterIndex index, NeighborhoodId neighborhood, byte @Nullable [] value, Headers headers)
             throws UndecodableException {
         if (neighborhood.isEverywhere()) {
             throw new UndecodableException("slice of the neighborhood *, which has none");
         }
         if (value == null) {
-            long epoch = epoch(headers);
-            long version = version(headers);
-            return index -> {
-                index.removeSlice(neighborhood, epoch, version);
-                return null;
-            };
+            index.removeSlice(neighborhood, epoch(headers), version(headers));
+        } else {
+            Slice slice = FilterBytes.slice(value);
+            index.applySlice(neighborhood, slice.getOwnerEpoch(), slice.getVersion(), ids(slice));
         }
-        Slice slice = FilterBytes.slice(value);
-        long epoch = slice.getOwnerEpoch();
-        long version = slice.getVersion();
-        List<byte[]> ids = ids(slice);
-        return index -> {
-            index.applySlice(neighborhood, epoch, version, ids);
-            return null;
-        };
     }
 
-    private static Change readInterest(Interest interest, byte @Nullable [] value, Headers headers)
+    private static @Nullable ActiveInterest applyInterest(
+            FilterIndex index, Interest interest, byte @Nullable [] value, Headers headers)
             throws UndecodableException {
         if (value == null) {
-            long epoch = epoch(headers);
-            long version = version(headers);
-            return index -> {
-                index.removeInterest(interest, epoch, version);
-                return null;
-            };
+            index.removeInterest(interest, epoch(headers), version(headers));
+            return null;
         }
         FilterInterest written = FilterBytes.interest(value);
-        return index -> index.applyInterest(interest, written.getOwnerEpoch(), written.getVersion())
+        return index.applyInterest(interest, written.getOwnerEpoch(), written.getVersion())
                 ? new ActiveInterest(interest, written.getRequestId())
                 : null;
     }

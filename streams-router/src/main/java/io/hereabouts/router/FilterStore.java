@@ -1,19 +1,15 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.index.FilterIndex;
-import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.record.UndecodableException;
 import java.util.UUID;
-import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.StateStoreContext;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The filters of one partition, in memory and without changelog: {@link #init} writes an Owner record and loads the
- * partition until beyond it, so whatever any earlier owner reported as applied is in the index before the first
+ * The filters of one partition, in memory and without changelog: {@link #init} loads the partition until beyond an Owner
+ * record that it writes, so whatever any earlier owner reported as applied is in the index before the first
  * publication is routed, wherever the committed offsets stand.
  *
  * <p>An Owner record of another store after this one's own deposes this store: another task loads or has loaded the
@@ -23,8 +19,6 @@ import org.slf4j.LoggerFactory;
 final class FilterStore implements StateStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(FilterStore.class);
-    private static final int MAX_REMOVALS = 65_536;
-    private static final long TOPIC_CACHE_BYTES = 4L << 20;
     /** Longer than a task takes to hear from its group that it was replaced. */
     private static final long TOLD_MILLIS = 5_000;
 
@@ -32,7 +26,7 @@ final class FilterStore implements StateStore {
     private static final FilterIndex EMPTY = new FilterIndex(1, 0);
 
     private final String name;
-    private final FilterLoader loader;
+    private final FilterLoads loads;
     private final EdgeTopics edges;
     private final RouterMetrics metrics;
 
@@ -60,9 +54,9 @@ final class FilterStore implements StateStore {
         static final Figures NONE = new Figures(0, 0, 0);
     }
 
-    FilterStore(String name, FilterLoader loader, EdgeTopics edges, RouterMetrics metrics) {
+    FilterStore(String name, FilterLoads loads, EdgeTopics edges, RouterMetrics metrics) {
         this.name = name;
-        this.loader = loader;
+        this.loads = loads;
         this.edges = edges;
         this.metrics = metrics;
     }
@@ -118,12 +112,9 @@ final class FilterStore implements StateStore {
     @Override
     public void init(StateStoreContext context, StateStore root) {
         partition = context.taskId().partition();
-        FilterIndex fresh = new FilterIndex(MAX_REMOVALS, TOPIC_CACHE_BYTES, edges::lives);
-        try (FilterFilling filling = new FilterFilling(fresh)) {
-            owner = loader.load(partition, identity, (key, value, headers) -> take(filling, key, value, headers));
-            filling.finish();
-        }
-        index = fresh;
+        FilterLoads.Loaded loaded = loads.load(partition, identity);
+        index = loaded.index();
+        owner = loaded.owner();
         deposed = false;
         deposedSince = UNKNOWN;
         open = true;
@@ -134,34 +125,6 @@ final class FilterStore implements StateStore {
         context.register(root, (key, value) -> {
             throw new IllegalStateException("a store without changelog has nothing to restore");
         });
-    }
-
-    /** Does the same with records as a load, but keeps nothing; for {@link KafkaFilterLoader#rehearse}. */
-    static FilterLoader.RecordSink rehearsal() {
-        FilterIndex scratch = new FilterIndex(MAX_REMOVALS, 0);
-        scratch.load();
-        return (key, value, headers) -> {
-            if (key == null || Keys.isProbe(key) || Keys.isOwner(key)) {
-                return;
-            }
-            try {
-                FilterRecords.apply(scratch, key, value, headers);
-            } catch (UndecodableException e) {
-                LOG.debug("the load will say so: {}", e.getMessage());
-            }
-        };
-    }
-
-    private void take(FilterFilling into, byte @Nullable [] key, byte @Nullable [] value, Headers headers) {
-        if (key == null || Keys.isProbe(key) || Keys.isOwner(key)) {
-            return;
-        }
-        try {
-            into.add(FilterRecords.read(key, value, headers), value == null ? 0 : value.length);
-        } catch (UndecodableException e) {
-            metrics.undecodableInLoad();
-            LOG.warn("partition {}: skipped a record while loading: {}", partition, e.getMessage());
-        }
     }
 
     /** Takes the figures anew. */

@@ -10,6 +10,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -27,10 +28,15 @@ final class HeldPublications implements KafkaClientSupplier {
 
     private final String topic;
     private final LongConsumer lost;
+    private final FilterLoads loads;
     private volatile boolean held;
 
-    /** @param lost takes how many publications Kafka had deleted before they were read */
-    HeldPublications(String topic, boolean held, LongConsumer lost) {
+    /**
+     * @param lost takes how many publications Kafka had deleted before they were read
+     * @param loads is told which partitions come and go
+     */
+    HeldPublications(String topic, boolean held, LongConsumer lost, FilterLoads loads) {
+        this.loads = loads;
         this.topic = topic;
         this.held = held;
         this.lost = lost;
@@ -43,7 +49,7 @@ final class HeldPublications implements KafkaClientSupplier {
 
     @Override
     public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
-        return held ? new HoldingConsumer(config) : new SkippingConsumer(config, topic, lost);
+        return held ? new HoldingConsumer(config) : new MainConsumer(config);
     }
 
     @Override
@@ -70,16 +76,29 @@ final class HeldPublications implements KafkaClientSupplier {
         return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
+    /** Tells of partitions when the group has assigned them; a store learns of its own only when it is its turn. */
+    private class MainConsumer extends SkippingConsumer {
+
+        MainConsumer(Map<String, Object> config) {
+            super(config, topic, lost);
+        }
+
+        @Override
+        public void subscribe(Collection<String> topics, ConsumerRebalanceListener streams) {
+            super.subscribe(topics, new ReadAhead(topic, loads, streams));
+        }
+    }
+
     /**
      * Holds back publications until they are released, then resumes only the partitions that Kafka Streams wants to
      * read: it pauses each partition until its task is loaded, and a thread that gets a record before that dies.
      */
-    private final class HoldingConsumer extends SkippingConsumer {
+    private final class HoldingConsumer extends MainConsumer {
 
         private final Set<TopicPartition> wanted = new HashSet<>();
 
         HoldingConsumer(Map<String, Object> config) {
-            super(config, topic, lost);
+            super(config);
         }
 
         @Override

@@ -4,14 +4,19 @@ import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -26,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads partitions of {@code filters} from Kafka: one producer for the Owner records of all tasks, a consumer without
- * group for each load. {@link #load} runs on stream threads, several at a time.
+ * Loads partitions of {@code filters} from Kafka, with one producer for all Owner records, and a consumer without group
+ * for each thread that reads at the same time. Consumers are used again: to connect one takes longer than to read a small
+ * partition. Thread-safe.
  */
 final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
 
@@ -41,6 +47,8 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
     private final RouterConfig config;
     private final RouterMetrics metrics;
     private final Producer<byte[], byte[]> owners;
+    private final Deque<Consumer<byte[], byte[]>> idle = new ConcurrentLinkedDeque<>();
+    private final AtomicInteger consumers = new AtomicInteger();
     private volatile boolean closing;
 
     KafkaFilterLoader(RouterConfig config, RouterMetrics metrics) {
@@ -55,13 +63,18 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
     }
 
     @Override
-    public long load(int partition, String owner, RecordSink sink) {
-        long begin = System.nanoTime();
+    public long read(int partition, RecordSink sink) {
+        return readFirst(Long.MAX_VALUE, new TopicPartition(topic, partition), sink);
+    }
+
+    @Override
+    public long takeOver(int partition, String owner, long from, RecordSink sink) {
         long own = announce(partition, owner);
-        long records = readBeyond(new TopicPartition(topic, partition), own, sink);
-        Duration took = Duration.ofNanos(System.nanoTime() - begin);
-        metrics.loaded(took);
-        LOG.info("{}-{}: loaded {} records in {} ms, owner {}", topic, partition, records, took.toMillis(), own);
+        TopicPartition taken = new TopicPartition(topic, partition);
+        withConsumerOf(taken, consumer -> {
+            consumer.seek(taken, from);
+            return readUntil(own + 1, consumer, taken, sink);
+        });
         return own;
     }
 
@@ -71,10 +84,8 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
      */
     void rehearse(RecordSink sink) {
         TopicPartition first = new TopicPartition(topic, 0);
-        try (Consumer<byte[], byte[]> consumer = consumer()) {
-            long end = consumer.endOffsets(List.of(first)).getOrDefault(first, 0L);
-            long begin = consumer.beginningOffsets(List.of(first)).getOrDefault(first, 0L);
-            readBeyond(first, Math.min(end, begin + REHEARSED_OFFSETS) - 1, sink);
+        try {
+            readFirst(REHEARSED_OFFSETS, first, sink);
         } catch (KafkaException e) {
             LOG.info("{}: not read ahead of the first load: {}", first, e.toString());
         }
@@ -98,41 +109,71 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
         }
     }
 
-    private long readBeyond(TopicPartition partition, long offset, RecordSink sink) {
-        long records = 0;
-        try (Consumer<byte[], byte[]> consumer = consumer()) {
-            consumer.assign(List.of(partition));
+    /** Reads so many offsets, or all that there are now; the offset at which to go on. */
+    private long readFirst(long offsets, TopicPartition partition, RecordSink sink) {
+        return withConsumerOf(partition, consumer -> {
             consumer.seekToBeginning(List.of(partition));
-            long position = consumer.position(partition);
-            long progressed = System.nanoTime();
-            while (position <= offset) {
-                metrics.toLoad(partition, offset + 1 - position);
-                if (closing) {
-                    throw new TimeoutException("router closes while " + partition + " is loaded");
-                }
-                ConsumerRecords<byte[], byte[]> some = consumer.poll(POLL);
-                for (ConsumerRecord<byte[], byte[]> record : some) {
-                    sink.accept(record.key(), record.value(), record.headers());
-                }
-                records += some.count();
-                long reached = consumer.position(partition);
-                if (reached > position) {
-                    position = reached;
-                    progressed = System.nanoTime();
-                } else if (System.nanoTime() - progressed > STALL_TIMEOUT.toNanos()) {
-                    throw new TimeoutException("load of " + partition + " stands at offset " + position + " of "
-                            + offset + " for " + STALL_TIMEOUT.toSeconds() + " s");
-                }
+            long begin = consumer.position(partition);
+            long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, begin);
+            return readUntil(begin + Math.min(offsets, end - begin), consumer, partition, sink);
+        });
+    }
+
+    /** Reads from the consumer's position to {@code end} at least; the offset at which to go on. */
+    private long readUntil(long end, Consumer<byte[], byte[]> consumer, TopicPartition partition, RecordSink sink) {
+        long position = consumer.position(partition);
+        long progressed = System.nanoTime();
+        while (position < end) {
+            metrics.toLoad(partition, end - position);
+            if (closing) {
+                throw new TimeoutException("router closes while " + partition + " is loaded");
             }
+            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+                sink.accept(record.key(), record.value(), record.headers());
+            }
+            long reached = consumer.position(partition);
+            if (reached > position) {
+                position = reached;
+                progressed = System.nanoTime();
+            } else if (System.nanoTime() - progressed > STALL_TIMEOUT.toNanos()) {
+                throw new TimeoutException("load of " + partition + " stands at offset " + position + " of " + end
+                        + " for " + STALL_TIMEOUT.toSeconds() + " s");
+            }
+        }
+        return position;
+    }
+
+    /** Lends a consumer that is assigned the partition. One that has failed is not used again. */
+    private long withConsumerOf(TopicPartition partition, ToLongFunction<Consumer<byte[], byte[]>> reading) {
+        Consumer<byte[], byte[]> consumer = Objects.requireNonNullElseGet(idle.poll(), this::consumer);
+        long result;
+        try {
+            consumer.assign(List.of(partition));
+            result = reading.applyAsLong(consumer);
+            // drops what it has fetched beyond that
+            consumer.unsubscribe();
+        } catch (RuntimeException | Error e) {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+            throw e;
         } finally {
             metrics.loadEnds(partition);
         }
-        return records;
+        idle.push(consumer);
+        if (closing) {
+            closeIdle();
+        }
+        return result;
+    }
+
+    private void closeIdle() {
+        for (Consumer<byte[], byte[]> consumer = idle.poll(); consumer != null; consumer = idle.poll()) {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        }
     }
 
     private Consumer<byte[], byte[]> consumer() {
-        Map<String, Object> settings = config.kafka().consumer("hereabouts-router-load");
-        // closing the consumer waits for its last fetch
+        Map<String, Object> settings = config.kafka().consumer("hereabouts-router-load-" + consumers.incrementAndGet());
+        // the next fetch waits for the answer to the last one
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 1);
         // so few that they are still in the processor's cache when they are decoded
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 500);
@@ -152,6 +193,7 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
     @Override
     public void close() {
         abandon();
+        closeIdle();
         owners.close(Duration.ofSeconds(5));
     }
 }

@@ -33,6 +33,7 @@ public final class Router implements PerGeneration.Part {
 
     private final KafkaFilterLoader kafkaLoader;
     private final KafkaEdgeTopics edges;
+    private final FilterLoads loads;
     private final HeldPublications publications;
     private final GroupProblems group;
     private final KafkaStreams streams;
@@ -52,12 +53,11 @@ public final class Router implements PerGeneration.Part {
     private Router(RouterConfig config, RouterMetrics metrics, LoaderChoice choice, boolean held) {
         this.kafkaLoader = new KafkaFilterLoader(config, metrics);
         this.edges = new KafkaEdgeTopics(config);
-        this.publications = new HeldPublications(config.topics().publications(), held, this::onLoss);
+        this.loads = new FilterLoads(choice.choose(kafkaLoader), edges, metrics);
+        this.publications = new HeldPublications(config.topics().publications(), held, this::onLoss, loads);
         this.group = new GroupProblems(config);
         this.streams = new KafkaStreams(
-                RouterTopology.build(config, choice.choose(kafkaLoader), edges, metrics),
-                StreamsSettings.of(config),
-                publications);
+                RouterTopology.build(config, loads, edges, metrics), StreamsSettings.of(config), publications);
         this.metrics = metrics;
         this.deaths = new ThreadDeaths(config.threads());
         this.lag = () -> ConsumerLag.of(streams.metrics(), config.topics().publications());
@@ -106,7 +106,7 @@ public final class Router implements PerGeneration.Part {
             throw new IllegalStateException("router: interrupted at start", e);
         }
         Router router = new Router(config, metrics, choice, held);
-        router.kafkaLoader.rehearse(FilterStore.rehearsal());
+        router.kafkaLoader.rehearse(FilterLoads.rehearsal());
         router.streams.start();
         return router;
     }
@@ -218,6 +218,7 @@ public final class Router implements PerGeneration.Part {
             LOG.warn("router threads did not end within {}", CLOSE_TIMEOUT);
         }
         metrics.routesNoMore(lag);
+        loads.close();
         group.close();
         edges.close();
         kafkaLoader.close();

@@ -29,11 +29,11 @@ final class RouterTopology {
 
     private RouterTopology() {}
 
-    static Topology build(RouterConfig config, FilterLoader loader, EdgeTopics edges, RouterMetrics metrics) {
+    static Topology build(RouterConfig config, FilterLoads loads, EdgeTopics edges, RouterMetrics metrics) {
         TopicCatalogue topics = config.topics();
         ByteArrayDeserializer in = new ByteArrayDeserializer();
         ByteArraySerializer out = new ByteArraySerializer();
-        FilterStoreBuilder store = new FilterStoreBuilder(STORE, () -> new FilterStore(STORE, loader, edges, metrics));
+        FilterStoreBuilder store = new FilterStoreBuilder(STORE, () -> new FilterStore(STORE, loads, edges, metrics));
 
         return new Topology()
                 .addSource(AutoOffsetReset.none(), FILTERS, FIRST, in, in, topics.filters())

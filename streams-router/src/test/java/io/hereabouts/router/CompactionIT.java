@@ -39,8 +39,8 @@ class CompactionIT {
                 compactEagerly(kafka, topics);
                 AtomicLong skipped = new AtomicLong();
                 for (int start = 0; start < STARTS; start++) {
-                    CountingLoader counting = new CountingLoader(skipped);
-                    try (Router router = Router.launch(config, new SimpleMeterRegistry(), counting::around)) {
+                    try (Router router = Router.launch(
+                            config, new SimpleMeterRegistry(), loader -> new CountingLoader(loader, skipped))) {
                         router.awaitRunning(START);
                         trial.publishSome();
                         for (int i = 0; i < 6; i++) {
@@ -78,23 +78,22 @@ class CompactionIT {
     }
 
     /** Compares what a load reads with the offsets it passes: the difference was compacted away. */
-    private static final class CountingLoader {
-        private final AtomicLong skipped;
+    private record CountingLoader(FilterLoader kafka, AtomicLong skipped) implements FilterLoader {
 
-        CountingLoader(AtomicLong skipped) {
-            this.skipped = skipped;
+        @Override
+        public long read(int partition, RecordSink sink) {
+            AtomicLong read = new AtomicLong();
+            long next = kafka.read(partition, (key, value, headers) -> {
+                read.incrementAndGet();
+                sink.accept(key, value, headers);
+            });
+            skipped.addAndGet(next - read.get());
+            return next;
         }
 
-        FilterLoader around(FilterLoader kafka) {
-            return (partition, owner, sink) -> {
-                long[] read = {0};
-                long own = kafka.load(partition, owner, (key, value, headers) -> {
-                    read[0]++;
-                    sink.accept(key, value, headers);
-                });
-                skipped.addAndGet(Math.max(0, own + 1 - read[0]));
-                return own;
-            };
+        @Override
+        public long takeOver(int partition, String owner, long from, RecordSink sink) {
+            return kafka.takeOver(partition, owner, from, sink);
         }
     }
 }

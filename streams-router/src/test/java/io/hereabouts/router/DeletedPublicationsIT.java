@@ -129,7 +129,7 @@ class DeletedPublicationsIT {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch still = new CountDownLatch(1);
         CountDownLatch deleted = new CountDownLatch(1);
-        Router.LoaderChoice late = kafkaLoader -> (partition, owner, sink) -> {
+        Router.LoaderChoice late = TroubledLoader.by((partition, takeOver, sink) -> {
             if (partition == 1) {
                 if (begun.getCount() > 0) {
                     throw new TimeoutException("Kafka does not answer yet");
@@ -137,8 +137,8 @@ class DeletedPublicationsIT {
                 still.countDown();
                 awaitNow(deleted);
             }
-            return kafkaLoader.load(partition, owner, sink);
-        };
+            return takeOver.applyAsLong(sink);
+        });
         try (Router router = Router.launch(config(guarantee), meters, late)) {
             publisher.publishNow(CAR, "a", "before");
             edge.await("before", SOON, () -> edge.book().received().containsKey("before"));

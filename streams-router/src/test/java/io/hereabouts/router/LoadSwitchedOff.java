@@ -1,7 +1,5 @@
 package io.hereabouts.router;
 
-import org.apache.kafka.common.errors.TimeoutException;
-
 /** The control: takes the partition over, but begins with an empty index and only follows the live records. */
 final class LoadSwitchedOff implements FilterLoader {
 
@@ -12,7 +10,12 @@ final class LoadSwitchedOff implements FilterLoader {
     }
 
     @Override
-    public long load(int partition, String owner, RecordSink sink) throws TimeoutException {
-        return kafka.load(partition, owner, (key, value, headers) -> {});
+    public long read(int partition, RecordSink sink) {
+        return kafka.read(partition, (key, value, headers) -> {});
+    }
+
+    @Override
+    public long takeOver(int partition, String owner, long from, RecordSink sink) {
+        return kafka.takeOver(partition, owner, from, (key, value, headers) -> {});
     }
 }

@@ -300,12 +300,12 @@ class RouterIT {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         AtomicInteger loads = new AtomicInteger();
         AtomicLong remaining = new AtomicLong();
-        Router.LoaderChoice troubled = kafkaLoader -> (partition, owner, sink) -> {
+        Router.LoaderChoice troubled = TroubledLoader.by((partition, takeOver, sink) -> {
             int load = loads.incrementAndGet();
             if (load == 2) {
                 throw new StreamsException("the second load fails");
             }
-            long own = kafkaLoader.load(partition, owner, (key, value, headers) -> {
+            long own = takeOver.applyAsLong((key, value, headers) -> {
                 remaining.accumulateAndGet(remaining(meters), Math::max);
                 sink.accept(key, value, headers);
             });
@@ -313,7 +313,7 @@ class RouterIT {
                 throw new TimeoutException("the fourth is late after it has read all");
             }
             return own;
-        };
+        });
         try (FilterWriter resolver = new FilterWriter(kafka, topics);
                 TestPublisher publisher = new TestPublisher(kafka, topics);
                 TestEdge e1 = TestEdge.open("e1", kafka, topics)) {
@@ -350,9 +350,9 @@ class RouterIT {
     @Test
     void shouldStopAndNotBeReadyWhenThreadsDieAgainAndAgain() throws Exception {
         TopicCatalogue topics = topics("stops.");
-        Router.LoaderChoice broken = kafkaLoader -> (partition, owner, sink) -> {
+        Router.LoaderChoice broken = TroubledLoader.by((partition, takeOver, sink) -> {
             throw new StreamsException("never loads");
-        };
+        });
         RouterConfig config = RouterConfig.builder(kafka, topics)
                 .sessionTimeout(Duration.ofSeconds(1))
                 .build();

@@ -144,12 +144,12 @@ class RouterTakeoverIT {
             admin.create(topics.fixed());
         }
         AtomicBoolean released = new AtomicBoolean();
-        Router.LoaderChoice late = kafkaLoader -> (partition, owner, sink) -> {
+        Router.LoaderChoice late = TroubledLoader.by((partition, takeOver, sink) -> {
             if (partition > 0 && !released.get()) {
                 throw new TimeoutException("Kafka does not answer yet");
             }
-            return kafkaLoader.load(partition, owner, sink);
-        };
+            return takeOver.applyAsLong(sink);
+        });
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         try (FilterWriter resolver = new FilterWriter(kafka, topics);
                 TestPublisher publisher = new TestPublisher(kafka, topics);

@@ -49,11 +49,11 @@ class RoutersIT {
         CompletableFuture<Void> loads = new CompletableFuture<>();
         CompletableFuture<Void> mayLoad = new CompletableFuture<>();
         // while a member is stuck, nobody gets into the group of the first generation
-        Router.LoaderChoice stuck = loader -> (partition, owner, sink) -> {
+        Router.LoaderChoice stuck = TroubledLoader.by((partition, takeOver, sink) -> {
             loads.complete(null);
             mayLoad.join();
-            return loader.load(partition, owner, sink);
-        };
+            return takeOver.applyAsLong(sink);
+        });
         try (TestKafka broker = TestKafka.start();
                 Started started = new Started()) {
             KafkaConnection kafka = withBothGenerations(broker);

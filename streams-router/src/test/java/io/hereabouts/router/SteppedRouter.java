@@ -87,8 +87,10 @@ final class SteppedRouter implements AutoCloseable {
     /** Loads; the next publication has this offset, the next filter record has offset 0. */
     void startAt(int publicationOffset) {
         RouterConfig config = RouterConfig.defaults(KafkaConnection.to("nowhere:9092"), topics);
+        EdgeTopics edges = new StandInTopics();
+        RouterMetrics metrics = new RouterMetrics(meters);
         driver = new TopologyTestDriver(
-                RouterTopology.build(config, this::load, new StandInTopics(), new RouterMetrics(meters)),
+                RouterTopology.build(config, new FilterLoads(new StandInLoader(), edges, metrics), edges, metrics),
                 StreamsSettings.of(config));
         ByteArraySerializer bytes = new ByteArraySerializer();
         filters = driver.createInputTopic(topics.filters(), bytes, bytes);
@@ -96,12 +98,6 @@ final class SteppedRouter implements AutoCloseable {
         for (int i = 0; i < publicationOffset; i++) {
             publications(Keys.probe(), null);
         }
-    }
-
-    private long load(int partition, String owner, FilterLoader.RecordSink sink) {
-        identity = owner;
-        toLoad.forEach(record -> sink.accept(record.key, record.value, new RecordHeaders()));
-        return ownerOffset;
     }
 
     TopicCatalogue topics() {
@@ -221,6 +217,20 @@ final class SteppedRouter implements AutoCloseable {
     public void close() {
         if (driver != null) {
             driver.close();
+        }
+    }
+
+    private final class StandInLoader implements FilterLoader {
+        @Override
+        public long read(int partition, RecordSink sink) {
+            toLoad.forEach(record -> sink.accept(record.key, record.value, new RecordHeaders()));
+            return 0;
+        }
+
+        @Override
+        public long takeOver(int partition, String owner, long from, RecordSink sink) {
+            identity = owner;
+            return ownerOffset;
         }
     }
 
