@@ -34,7 +34,7 @@ class FailoverIT {
     private static final boolean LONG = Boolean.getBoolean("hereabouts.failover.long");
     private static final int ROUTERS = Integer.getInteger("hereabouts.failover.routers", LONG ? 3 : 2);
     private static final int FAULTS = Integer.getInteger("hereabouts.failover.faults", LONG ? 7 : 1);
-    private static final int BALLAST = LONG ? 7_800 : 0;
+    private static final int BALLAST = LONG ? 7_300 : 0;
     private static final double PAIRS = LONG ? 1_000_000 : 0;
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(LONG ? 10 : 3);
 

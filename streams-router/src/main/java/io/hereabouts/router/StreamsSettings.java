@@ -52,6 +52,10 @@ public final class StreamsSettings {
         // Only a heartbeat tells a router that it is to take over, so a fail-over takes up to that much longer.
         consumer(s, ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, (int) Math.max(100, Math.min(500, session / 4)));
         consumer(s, ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 2_000);
+        // A consumer hands over all that it has fetched of one partition before the next: after a take-over, or beside
+        // a
+        // partition that is behind, the last one waits for so many bytes of each other one.
+        consumer(s, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 256 << 10);
         consumer(s, ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
         config.instanceId().ifPresent(id -> consumer(s, ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, id));
 
