@@ -24,6 +24,15 @@ final class PerfAlternativesCommand implements Callable<Integer> {
     @Mixin
     private PerfPostgisOptions postgis;
 
+    @Mixin
+    private PerfStackOptions stack;
+
+    @Option(
+            names = "--plain",
+            paramLabel = "HOST:PORT",
+            description = "a broker without Hereabouts for the others; default: HiveMQ CE is started on this machine")
+    private String plain = "";
+
     @Option(
             names = "--zones",
             paramLabel = "N",
@@ -98,10 +107,14 @@ final class PerfAlternativesCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         AlternativesParameters parameters = PerfOutput.checked(() -> new AlternativesParameters(
                 output.seed, zones, entities, rate, seconds, warmUp, rounds, window, payload, qos, records));
+        var choice = stack.choice(plain);
         var server = postgis.choice();
         return PerfCommand.report(
                 () -> AlternativesBenchmark.run(
-                        parameters, (zones, others) -> ZoneQueries.fill(server, zones, others), output.progress()),
+                        parameters,
+                        choice,
+                        (zones, others) -> ZoneQueries.fill(server, zones, others),
+                        output.progress()),
                 output);
     }
 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Measures the filter time over time, from the start, with detectors and roads of Berlin.",
-            "In a router's index and in a table of a database."
+            "In a router's index and in a table of a database; then the same publications go through Kafka and a router."
         })
 final class PerfRealCommand implements Callable<Integer> {
 
@@ -24,6 +24,9 @@ final class PerfRealCommand implements Callable<Integer> {
 
     @Mixin
     private PerfPostgisOptions server;
+
+    @Mixin
+    private PerfKafkaOption kafka;
 
     @Option(
             names = "--data",
@@ -66,6 +69,7 @@ final class PerfRealCommand implements Callable<Integer> {
         RealParameters parameters = PerfOutput.checked(
                 () -> new RealParameters(output.seed, data, neighborhoods, publishers, rate, seconds));
         PostgisServer postgis = server.choice();
-        return PerfCommand.report(() -> RealBenchmark.run(parameters, postgis, output.progress()), output);
+        var running = kafka.running();
+        return PerfCommand.report(() -> RealBenchmark.run(parameters, postgis, running, output.progress()), output);
     }
 }

@@ -6,19 +6,35 @@ import io.hereabouts.perf.mqtt.AlternativesBenchmark;
 import io.hereabouts.perf.mqtt.AlternativesParameters;
 import io.hereabouts.perf.postgis.PostgisServer;
 import io.hereabouts.perf.postgis.ZoneQueries;
+import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code perf alternatives} compares does the same work. */
 class AlternativesIT {
 
     private static final int SEED = 17;
 
+    @TempDir
+    Path folder;
+
     @Test
-    void shouldDoTheSameWorkAsEachAlternative() throws Exception {
-        Result result = AlternativesBenchmark.run(
-                new AlternativesParameters(SEED, 3, 30, 100, 1, 1, 1, 20, 64, 1, 20_000),
-                (zones, others) -> ZoneQueries.fill(PostgisServer.of(null), zones, others),
-                System.out::println);
+    void shouldDoTheSameWorkAsEachAlternativeAndLeaveNothingInARunningStack() throws Exception {
+        Result result;
+        try (RunningStack stack = new RunningStack(folder)) {
+            Set<String> topics = stack.topics();
+
+            result = AlternativesBenchmark.run(
+                    new AlternativesParameters(SEED, 3, 30, 100, 1, 1, 1, 20, 64, 1, 20_000),
+                    stack.choice(),
+                    (zones, others) -> ZoneQueries.fill(PostgisServer.of(null), zones, others),
+                    System.out::println);
+
+            assertThat(stack.deliveries()).isGreaterThan(100);
+            assertThat(stack.entities()).isEmpty();
+            assertThat(stack.topics()).isEqualTo(topics);
+        }
 
         System.out.println(Report.text(result));
         assertThat(result.books())

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.perf.kafka.RouteBenchmark;
 import io.hereabouts.perf.kafka.RouteParameters;
 import io.hereabouts.perf.mqtt.ChangeBenchmark;
@@ -19,19 +17,11 @@ import io.hereabouts.perf.mqtt.FloodParameters;
 import io.hereabouts.perf.mqtt.StackChoice;
 import io.hereabouts.perf.mqtt.SubscribeBenchmark;
 import io.hereabouts.perf.mqtt.SubscribeParameters;
-import io.hereabouts.replay.mqtt.MqttAddress;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,11 +63,8 @@ class BenchmarksIT {
 
     @Test
     void shouldLeaveNothingInARunningStack() throws Exception {
-        StackSettings settings = Settings.load(
-                Optional.empty(), Map.of("data", folder.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
-        try (EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry())) {
-            StackChoice running = new StackChoice(
-                    stack.kafkaServers(), new MqttAddress("127.0.0.1", stack.mqttPort()), null, Map.of());
+        try (RunningStack stack = new RunningStack(folder)) {
+            StackChoice running = stack.choice();
 
             E2eParameters little = new E2eParameters(SEED, 200, 1, 0, 2, 20, 64, 2, 1, 10);
             try (Busy others = new Busy(stack.mqttPort())) {
@@ -90,24 +77,14 @@ class BenchmarksIT {
 
             Balance.assertBalanced(result);
             assertThat(result.notes()).anyMatch(note -> note.contains("on the stack's own edge"));
-            List<String> left = new ArrayList<>();
-            try (WorldSource world = WorldSource.open(settings, stack.wiring(), Duration.ofSeconds(30))) {
-                world.world().scan(entity -> left.add(entity.id().value()));
-            }
-            assertThat(left).isEmpty();
+            assertThat(stack.entities()).isEmpty();
 
-            Set<String> topics = topics(stack);
+            Set<String> topics = stack.topics();
             Balance.assertBalanced(RouteBenchmark.run(
                     new RouteParameters(SEED, 5_000, 2, 3, 64, 100, 20, List.of(1)),
-                    Optional.of(stack.wiring().kafka()),
+                    Optional.of(stack.kafka()),
                     System.out::println));
-            assertThat(topics(stack)).isEqualTo(topics);
-        }
-    }
-
-    private static Set<String> topics(EmbeddedStack stack) throws Exception {
-        try (Admin admin = Admin.create(stack.wiring().kafka().base("topics"))) {
-            return admin.listTopics().names().get();
+            assertThat(stack.topics()).isEqualTo(topics);
         }
     }
 

@@ -62,18 +62,26 @@ class DatabaseBenchmarksIT {
     }
 
     @Test
-    void shouldFindTheSameInBerlinInMemoryAndInATable() throws Exception {
+    void shouldFindTheSameInBerlinInMemoryInATableAndThroughARouter() throws Exception {
         Optional<Path> data = RealCity.data();
         if (data.isEmpty()) {
             return;
         }
 
         Result result = RealBenchmark.run(
-                new RealParameters(SEED, data.get(), 40, 100, 50_000, 2), PostgisServer.of(null), System.out::println);
+                new RealParameters(SEED, data.get(), 40, 100, 5_000, 2),
+                PostgisServer.of(null),
+                Optional.empty(),
+                System.out::println);
 
-        assertThat(result.books()).containsExactly(new BookEntry("publishers with equal answers", 100, 100));
-        // the other one is the rate, which a busy machine may not reach
-        assertThat(result.targets()).hasSize(2).first().matches(Target::met);
+        assertThat(result.books())
+                .allSatisfy(book -> assertThat(book.actual()).as(book.of()).isEqualTo(book.expected()))
+                .contains(new BookEntry("publishers with equal answers", 100, 100))
+                .filteredOn(book -> book.of().equals("router: deliveries"))
+                .singleElement()
+                .satisfies(book -> assertThat(book.actual()).isGreaterThan(5_000));
+        // the others are rates, which a busy machine may not reach
+        assertThat(result.targets()).hasSize(3).first().matches(Target::met);
         assertThat(result.figures().get(0).rounds()).hasSize(2);
     }
 

@@ -6,6 +6,8 @@ import io.hereabouts.perf.kafka.RouteBenchmark;
 import io.hereabouts.perf.kafka.RouteParameters;
 import io.hereabouts.perf.kafka.ScaleBenchmark;
 import io.hereabouts.perf.kafka.ScaleParameters;
+import io.hereabouts.perf.kafka.SustainBenchmark;
+import io.hereabouts.perf.kafka.SustainParameters;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,19 @@ class RouterBenchmarksIT {
         assertThat(result.books())
                 .contains(new BookEntry("fan-out 0: deliveries", 0, 0))
                 .contains(new BookEntry("fan-out 10: deliveries", 3 * 8_000 * 10, 3 * 8_000 * 10));
+    }
+
+    @Test
+    void shouldStartOnWrittenFiltersAndDeliverWhatIsOffered() throws Exception {
+        Result result = SustainBenchmark.run(
+                new SustainParameters(SEED, 50, 10, 200, 1_000, 5, 1, 3, 64), Optional.empty(), System.out::println);
+
+        System.out.println(Report.text(result));
+        assertThat(result.books()).hasSize(2).allSatisfy(book -> assertThat(book.actual())
+                .as(book.of())
+                .isEqualTo(book.expected())
+                .isGreaterThan(5_000));
+        assertThat(result.targets()).hasSize(2);
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -20,14 +21,15 @@ final class RouteAudit {
 
     private static final Duration POLL = Duration.ofMillis(500);
 
-    private final int neighborhoodsOfEntity;
+    private final ToIntFunction<byte[]> neighborhoodsOfEntity;
     private long copies;
     private long tableRecords;
     private long deliveries;
     private long repeats;
     private long wrong;
 
-    RouteAudit(int neighborhoodsOfEntity) {
+    /** @param neighborhoodsOfEntity by an entity's id in UTF-8, in how many it is */
+    RouteAudit(ToIntFunction<byte[]> neighborhoodsOfEntity) {
         this.neighborhoodsOfEntity = neighborhoodsOfEntity;
     }
 
@@ -43,7 +45,8 @@ final class RouteAudit {
     /** Counts what the topology with a table wrote from here to the end, with as many neighborhoods as there must be. */
     void table(Consumer<byte[], byte[]> consumer, TopicPartition partition, long from) {
         read(consumer, partition, from, record -> {
-            if (!Keys.isProbe(record.key()) && ByteBuffer.wrap(record.value()).getInt() == neighborhoodsOfEntity) {
+            if (!Keys.isProbe(record.key())
+                    && ByteBuffer.wrap(record.value()).getInt() == neighborhoodsOfEntity.applyAsInt(record.key())) {
                 tableRecords++;
             }
         });
@@ -54,7 +57,7 @@ final class RouteAudit {
         Map<Integer, BitSet> seen = new HashMap<>();
         read(consumer, partition, from, record -> {
             if (!Keys.isProbe(record.key())) {
-                deliveryIn(record).ifPresentOrElse(delivery -> count(delivery, seen), () -> wrong++);
+                deliveryIn(record).ifPresentOrElse(delivery -> count(record.key(), delivery, seen), () -> wrong++);
             }
         });
     }
@@ -70,7 +73,7 @@ final class RouteAudit {
         }
     }
 
-    private void count(Delivery delivery, Map<Integer, BitSet> seen) {
+    private void count(byte[] entity, Delivery delivery, Map<Integer, BitSet> seen) {
         deliveries++;
         BitSet offsets = seen.computeIfAbsent(delivery.getPartition(), p -> new BitSet());
         int offset = Math.toIntExact(delivery.getOffset());
@@ -78,7 +81,7 @@ final class RouteAudit {
             repeats++;
         }
         offsets.set(offset);
-        if (delivery.getHandles().stream().distinct().count() != neighborhoodsOfEntity) {
+        if (delivery.getHandles().stream().distinct().count() != neighborhoodsOfEntity.applyAsInt(entity)) {
             wrong++;
         }
     }

@@ -55,7 +55,7 @@ final class RouteBed implements AutoCloseable {
         this.topics =
                 new TopicCatalogue(kafka.prefix() + id + ".", parameters.partitions(), (short) 1, Duration.ofDays(1));
         this.inputs = new RouteInputs(parameters, shape, topics);
-        this.audit = new RouteAudit(shape.neighborhoodsOfEntity());
+        this.audit = new RouteAudit(entity -> shape.neighborhoodsOfEntity());
         this.records = shape.records(parameters.records());
         this.admin = Admin.create(this.kafka.base("perf-admin"));
         this.consumer = new KafkaConsumer<>(this.kafka.consumer("perf-audit"));

@@ -1,24 +1,16 @@
 package io.hereabouts.perf.kafka;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.schemas.avro.FilterInterest;
-import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.record.Framing;
-import io.hereabouts.schemas.record.SliceIds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -32,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * Writes what a router finds: filters as a resolver writes them, publications as an edge does. For one thread.
  */
 final class RouteInputs {
-
-    private static final long EPOCH = 1;
 
     private final RouteParameters parameters;
     private final RouteCase shape;
@@ -93,45 +83,20 @@ final class RouteInputs {
     }
 
     private void filters(Sender sender) {
-        long version = 0;
+        FilterSender filters = new FilterSender(
+                topics, record -> sender.send(record.topic(), record.partition(), record.key(), record.value()));
         for (int n = 0; n < parameters.neighborhoods(); n++) {
-            NeighborhoodId id = neighborhood(n);
-            Map<Integer, List<String>> slices = slices(n);
-            int total = slices.values().stream().mapToInt(List::size).sum();
-            version++;
-            for (Map.Entry<Integer, List<String>> slice : slices.entrySet()) {
-                sender.send(
-                        topics.filters(),
-                        slice.getKey(),
-                        Keys.slice(id),
-                        Framing.encode(new Slice(
-                                EPOCH,
-                                version,
-                                1L,
-                                total,
-                                slice.getValue().size(),
-                                ByteBuffer.wrap(SliceIds.encode(slice.getValue())))));
-            }
-            for (EdgeId edge : shape.edgeIds()) {
-                version++;
-                byte[] key = Keys.filterInterest(new Interest(id, TopicFilter.parse(shape.topicFilter()), edge));
-                byte[] value = Framing.encode(new FilterInterest(EPOCH, version, version));
-                slices.keySet().forEach(partition -> sender.send(topics.filters(), partition, key, value));
-            }
+            filters.send(neighborhood(n), entitiesOf(n), TopicFilter.parse(shape.topicFilter()), shape.edgeIds());
         }
     }
 
-    /** The entities of the n-th neighborhood by partition: each entity is in as many successive ones as wanted. */
-    private Map<Integer, List<String>> slices(int n) {
-        Map<Integer, List<String>> slices = new TreeMap<>();
+    /** The entities of the n-th neighborhood: each entity is in as many successive ones as wanted. */
+    private List<EntityId> entitiesOf(int n) {
         int all = parameters.neighborhoods();
-        IntStream.range(0, shape.neighborhoodsOfEntity())
+        return IntStream.range(0, shape.neighborhoodsOfEntity())
                 .flatMap(j -> IntStream.iterate(Math.floorMod(n - j, all), e -> e < entities.size(), e -> e + all))
-                .sorted()
-                .mapToObj(entities::get)
-                .forEach(entity -> slices.computeIfAbsent(partitionOf(entity), p -> new ArrayList<>())
-                        .add(entity));
-        return slices;
+                .mapToObj(e -> EntityId.of(entities.get(e)))
+                .toList();
     }
 
     private static NeighborhoodId neighborhood(int n) {

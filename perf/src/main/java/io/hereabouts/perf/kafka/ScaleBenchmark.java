@@ -59,7 +59,9 @@ public final class ScaleBenchmark {
                     "neighborhoods",
                     parameters.neighborhoods(),
                     n -> new Step(parameters.withNeighborhoods(n), oneDelivery("n" + n, 1)));
-            new ScaleInstances(parameters, progress, kafka).measure(result);
+            try (SteadyBed bed = SteadyBed.create(kafka, "instances", ScaleParameters.PARTITIONS)) {
+                new ScaleInstances(parameters, progress, bed).measure(result);
+            }
         });
         return result.note("edges: each publication goes to all of them").build();
     }

@@ -6,29 +6,20 @@ import io.hereabouts.perf.Progress;
 import io.hereabouts.perf.Result;
 import io.hereabouts.perf.Target;
 import io.hereabouts.router.RouterConfig;
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.TopicAdmin;
-import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 
@@ -46,43 +37,32 @@ final class ScaleInstances {
 
     private final ScaleParameters parameters;
     private final Progress progress;
-    private final KafkaConnection kafka;
-    private final TopicCatalogue topics;
-    private final TopicPartition deliveries;
+    private final SteadyBed bed;
+    private final RouterConfig config;
 
-    ScaleInstances(ScaleParameters parameters, Progress progress, MeasuredKafka kafka) {
+    ScaleInstances(ScaleParameters parameters, Progress progress, SteadyBed bed) {
         this.parameters = parameters;
         this.progress = progress;
-        this.kafka = kafka.connection();
-        this.topics = new TopicCatalogue(
-                kafka.prefix() + "instances.", ScaleParameters.PARTITIONS, (short) 1, Duration.ofDays(1));
-        this.deliveries = new TopicPartition(topics.deliveries(LargeIndex.EDGE), 0);
+        this.bed = bed;
+        this.config = bed.config("router");
     }
 
     void measure(Result.Builder result) throws MeasurementException, InterruptedException, ExecutionException {
-        try (TopicAdmin topicAdmin = new TopicAdmin(kafka, topics)) {
-            topicAdmin.create(Stream.concat(topics.fixed().stream(), Stream.of(topics.deliveriesOf(LargeIndex.EDGE)))
-                    .toList());
-        }
-        LargeIndex index = new LargeIndex(
-                topics, parameters.seed(), parameters.entities() / SIZE + 1, SIZE, parameters.entities());
-        Map<String, Object> settings = kafka.producer("perf-load");
-        settings.put(ProducerConfig.LINGER_MS_CONFIG, 1);
+        LargeIndex index =
+                LargeIndex.write(bed, parameters.seed(), parameters.entities() / SIZE + 1, SIZE, parameters.entities());
         List<Contender> routers = new ArrayList<>();
-        try (Producer<byte[], byte[]> producer = new KafkaProducer<>(settings);
-                Admin admin = Admin.create(kafka.base("perf-admin"));
-                Consumer<byte[], byte[]> ends = new KafkaConsumer<>(kafka.consumer("perf-ends"))) {
-            index.write(producer);
-            producer.flush();
-            SteadyLoad load = SteadyLoad.start(
-                    producer, index.publications(DISTINCT_PUBLICATIONS, parameters.payload()), parameters.rate());
+        try (Admin admin = Admin.create(config.kafka().base("perf-admin"));
+                Consumer<byte[], byte[]> ends =
+                        new KafkaConsumer<>(config.kafka().consumer("perf-stillness"))) {
+            SteadyLoad load =
+                    bed.offer(index.publications(DISTINCT_PUBLICATIONS, parameters.payload()), parameters.rate());
             try (load) {
                 while (routers.size() < parameters.instances()) {
-                    routers.add(RouterContender.start(config(), new SimpleMeterRegistry()));
+                    routers.add(RouterContender.start(config));
                     join(routers, load, admin, ends, result);
                 }
             }
-            books(routers, load, ends, result);
+            books(routers, load, result);
         } finally {
             routers.forEach(Contender::close);
         }
@@ -92,6 +72,7 @@ final class ScaleInstances {
             List<Contender> routers, SteadyLoad load, Admin admin, Consumer<byte[], byte[]> ends, Result.Builder result)
             throws MeasurementException, InterruptedException, ExecutionException {
         String step = "instances " + routers.size() + ":";
+        TopicPartition deliveries = bed.deliveries();
         ends.assign(List.of(deliveries));
         ends.seek(deliveries, ends.endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L));
         Stillness still = new Stillness(ends);
@@ -136,7 +117,7 @@ final class ScaleInstances {
 
     /** Whether each member of the group has its part of the partitions. */
     private boolean isDealt(Admin admin, int members) throws InterruptedException, ExecutionException {
-        String group = config().group();
+        String group = config.group();
         ConsumerGroupDescription description = Objects.requireNonNull(
                 admin.describeConsumerGroups(List.of(group)).all().get().get(group));
         int most = (ScaleParameters.PARTITIONS + members - 1) / members;
@@ -144,13 +125,13 @@ final class ScaleInstances {
                 && description.members().size() == members
                 && description.members().stream()
                         .mapToLong(member -> member.assignment().topicPartitions().stream()
-                                .filter(partition -> partition.topic().equals(topics.publications()))
+                                .filter(partition ->
+                                        partition.topic().equals(config.topics().publications()))
                                 .count())
                         .allMatch(partitions -> partitions >= 1 && partitions <= most);
     }
 
-    private void books(List<Contender> routers, SteadyLoad load, Consumer<byte[], byte[]> ends, Result.Builder result)
-            throws MeasurementException, InterruptedException {
+    private void books(List<Contender> routers, SteadyLoad load, Result.Builder result) throws InterruptedException {
         long begin = System.nanoTime();
         while (processed(routers) < load.acknowledged()) {
             if (System.nanoTime() - begin > PATIENCE.toNanos()) {
@@ -161,8 +142,8 @@ final class ScaleInstances {
         // their producers are flushed when they close
         routers.forEach(Contender::close);
         routers.clear();
-        RouteAudit audit = new RouteAudit(1);
-        audit.router(ends, deliveries, 0);
+        RouteAudit audit = new RouteAudit(entity -> 1);
+        bed.audit(audit, 0);
         result.book("instances: publications acknowledged", load.sent(), load.acknowledged())
                 .book("instances: publications delivered", load.acknowledged(), audit.deliveries() - audit.repeats())
                 .note("instances: " + audit.repeats() + " deliveries were repeated, which edges drop");
@@ -170,12 +151,6 @@ final class ScaleInstances {
 
     private static long processed(List<Contender> routers) {
         return routers.stream().mapToLong(Contender::processed).sum();
-    }
-
-    private RouterConfig config() {
-        return RouterConfig.builder(kafka, topics)
-                .applicationId(topics.prefix() + "router")
-                .build();
     }
 
     /** How long nothing was delivered of one partition of publications, at most. */

@@ -4,6 +4,7 @@ import io.hereabouts.perf.Measurement;
 import io.hereabouts.perf.MeasurementException;
 import io.hereabouts.perf.Progress;
 import io.hereabouts.perf.Result;
+import io.hereabouts.schemas.kafka.KafkaConnection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -16,11 +17,13 @@ public final class TableBenchmark {
     /**
      * Adds figures and books.
      *
+     * @param running the Kafka to use; empty: one is started
      * @throws MeasurementException if something did not start or stands still
      */
-    public static void run(RouteParameters parameters, Progress progress, Result.Builder result)
+    public static void run(
+            RouteParameters parameters, Optional<KafkaConnection> running, Progress progress, Result.Builder result)
             throws MeasurementException, InterruptedException {
-        MeasuredKafka.run("alternatives", Optional.empty(), progress, kafka -> {
+        MeasuredKafka.run("alternatives", running, progress, kafka -> {
             for (RouteCase shape : RouteCase.ALL) {
                 if (shape.fanOut() == 1) {
                     try (RouteBed bed = RouteBed.writeWithSets(parameters, shape, kafka)) {

@@ -1,20 +1,21 @@
 package io.hereabouts.perf.mqtt;
 
-import io.hereabouts.launcher.WorldTarget;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.MeasurementException;
 import io.hereabouts.perf.Progress;
 import io.hereabouts.perf.Result;
 import io.hereabouts.perf.kafka.TableBenchmark;
 import io.hereabouts.replay.mqtt.MqttAddress;
-import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -40,33 +41,40 @@ public final class AlternativesBenchmark implements AutoCloseable {
     private AlternativesBenchmark(AlternativesParameters parameters, Progress progress) {
         this.parameters = parameters;
         this.progress = progress;
-        this.world = new GridWorld(parameters.zones() + parameters.entities(), parameters.zones(), parameters.seed());
+        this.world =
+                new GridWorld(name, parameters.zones() + parameters.entities(), parameters.zones(), parameters.seed());
     }
 
     /**
      * Measures.
      *
-     * @throws MeasurementException if something did not start, refused or stands still
+     * @throws MeasurementException if something did not start, refused or stands still, or others use the stack
      */
-    public static Result run(AlternativesParameters parameters, Zones.Source source, Progress progress)
+    public static Result run(
+            AlternativesParameters parameters, StackChoice choice, Zones.Source source, Progress progress)
             throws MeasurementException, InterruptedException {
-        Result.Builder result = Result.of(parameters.scenario());
-        try (TestBed bed = TestBed.open(StackChoice.embedded(), progress);
+        Result.Builder result = Result.of(parameters.scenario(choice));
+        Optional<KafkaConnection> running;
+        try (TestBed bed = TestBed.open(choice, progress);
                 AlternativesBenchmark benchmark = new AlternativesBenchmark(parameters, progress)) {
-            benchmark.open(bed, source);
+            running = bed.stays() ? Optional.of(bed.wiring().kafka()) : Optional.empty();
+            benchmark.open(bed, choice.plain() == null ? bed.plainBroker() : choice.plain(), source);
             benchmark.measure();
             benchmark.report(result);
+        } catch (InvalidSettingsException e) {
+            throw new MeasurementException("settings", e);
         }
-        TableBenchmark.run(parameters.routing(), progress, result);
-        return result.note("CPU and bytes: of the whole machine, clients, brokers, Kafka and PostgreSQL together")
+        TableBenchmark.run(parameters.routing(), running, progress, result);
+        return result.note(
+                        "CPU and bytes: of all that runs on this machine, be it clients, brokers, Kafka or PostgreSQL")
                 .note("KTable: without topic filters and without MQTT, against the router alone")
                 .build();
     }
 
-    private void open(TestBed bed, Zones.Source source) throws MeasurementException, InterruptedException {
+    private void open(TestBed bed, MqttAddress plain, Zones.Source source)
+            throws MeasurementException, InterruptedException {
         write(bed);
         progress.line("connecting " + 4 * parameters.zones() + " subscribers");
-        MqttAddress plain = bed.plainBroker();
         add(STACK, bed.edge(), "spatial", true, zone -> subscriber(name + "/spatial", zone, true, false));
         add(
                 "topic per entity",
@@ -80,30 +88,27 @@ public final class AlternativesBenchmark implements AutoCloseable {
         List<PhysicalEntity> entities = world.entities();
         Zones zones = keep(source.fill(
                 entities.subList(0, parameters.zones()), entities.subList(parameters.zones(), entities.size())));
-        keep(QueryService.start(plain, asking, parameters.qos(), WORKERS, zones));
+        keep(QueryService.start(plain, asking, parameters.qos(), WORKERS, world, zones));
         add(
                 "query a publication",
                 plain,
                 "query",
                 false,
-                zone -> new Load.Subscriber(List.of(QueryService.topicFilter(asking, zone)), null, isIn(zone), false));
+                zone -> new Load.Subscriber(
+                        List.of(QueryService.topicFilter(asking, world.zoneId(zone))), null, isIn(zone), false));
     }
 
     private void write(TestBed bed) throws MeasurementException, InterruptedException {
-        progress.line("adding " + parameters.entities() + " entities in " + parameters.zones() + " zones");
-        try (WorldTarget target = WorldTarget.open(bed.settings(), bed.wiring())) {
-            for (PhysicalEntity entity : world.entities()) {
-                target.upsert(entity);
-            }
-            target.finish();
-        } catch (WorldUnavailableException | InvalidSettingsException e) {
-            throw new MeasurementException("the world cannot be written", e);
-        }
-        bed.awaitAccepted("perf-world", GridWorld.descriptor(parameters.zones() - 1));
+        progress.line("adding " + parameters.entities() + " entities in " + parameters.zones() + " zones, ids " + name
+                + "/…");
+        // the first zone is written last, so the stack knows all when it knows that
+        List<PhysicalEntity> entities = new ArrayList<>(world.entities());
+        Collections.reverse(entities);
+        keep(GuestEntities.add(bed, name, entities, world.descriptor(0)));
     }
 
     private Load.Subscriber subscriber(String prefix, int zone, boolean spatial, boolean sorts) {
-        @Nullable String descriptor = spatial ? GridWorld.descriptor(zone) : null;
+        @Nullable String descriptor = spatial ? world.descriptor(zone) : null;
         return new Load.Subscriber(List.of(prefix + "/#"), descriptor, isIn(zone), sorts);
     }
 
@@ -121,9 +126,7 @@ public final class AlternativesBenchmark implements AutoCloseable {
         Load.Plan plan = new Load.Plan(
                 run,
                 name + "/" + topic,
-                IntStream.range(0, parameters.entities())
-                        .mapToObj(GridWorld::id)
-                        .toList(),
+                IntStream.range(0, parameters.entities()).mapToObj(world::id).toList(),
                 spatial,
                 IntStream.range(0, parameters.zones()).mapToObj(subscribers).toList(),
                 parameters.qos(),
@@ -177,14 +180,19 @@ public final class AlternativesBenchmark implements AutoCloseable {
         return what;
     }
 
+    /** Closes all of it whatever fails: the entities, which come last, must not stay in a running stack. */
     @Override
     public void close() throws MeasurementException {
+        List<Exception> failures = new ArrayList<>();
         while (!opened.isEmpty()) {
             try {
                 opened.pop().close();
             } catch (Exception e) {
-                throw new MeasurementException("something did not close", e);
+                failures.add(e);
             }
+        }
+        if (!failures.isEmpty()) {
+            throw new MeasurementException("something did not close", failures.get(failures.size() - 1));
         }
     }
 }

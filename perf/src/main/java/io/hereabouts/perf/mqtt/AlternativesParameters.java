@@ -57,7 +57,7 @@ public record AlternativesParameters(
                 seed, records, rounds, PARTITIONS, payload, ENTITIES_IN_KAFKA, NEIGHBORHOODS, List.of(1));
     }
 
-    Scenario scenario() {
+    Scenario scenario(StackChoice stack) {
         Map<String, String> parameters = new LinkedHashMap<>();
         parameters.put("zones", String.valueOf(zones));
         parameters.put("entities", String.valueOf(entities));
@@ -69,6 +69,7 @@ public record AlternativesParameters(
         parameters.put("payload", payload + " bytes");
         parameters.put("qos", String.valueOf(qos));
         parameters.put("records", String.valueOf(records));
+        parameters.putAll(stack.parameters());
         return new Scenario("alternatives", seed, parameters);
     }
 }

@@ -60,7 +60,7 @@ public final class ChangeBenchmark implements AutoCloseable {
     private ChangeBenchmark(ChangeParameters parameters, Progress progress) {
         this.parameters = parameters;
         this.progress = progress;
-        this.world = new GridWorld(parameters.entities(), parameters.neighborhoods(), parameters.seed());
+        this.world = new GridWorld("perf", parameters.entities(), parameters.neighborhoods(), parameters.seed());
     }
 
     /**
@@ -145,7 +145,7 @@ public final class ChangeBenchmark implements AutoCloseable {
     private int subscribe(MqttClient client, int first) throws MeasurementException, InterruptedException {
         int refusals = 0;
         for (int zone = first; zone < parameters.neighborhoods(); zone += SUBSCRIBERS) {
-            refusals += client.subscribe(TOPIC, 1, GridWorld.descriptor(zone), name(zone))
+            refusals += client.subscribe(TOPIC, 1, world.descriptor(zone), name(zone))
                             .refused()
                     ? 1
                     : 0;
@@ -211,7 +211,7 @@ public final class ChangeBenchmark implements AutoCloseable {
                 .topic(TOPIC)
                 .qos(MqttClient.qos(1))
                 .payload(String.valueOf(number).getBytes(StandardCharsets.UTF_8))
-                .userProperties(MqttClient.about(GridWorld.id(road)))
+                .userProperties(MqttClient.about(world.id(road)))
                 .build());
         return number;
     }

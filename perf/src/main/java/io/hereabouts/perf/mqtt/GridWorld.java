@@ -18,13 +18,16 @@ final class GridWorld {
     private static final GeometryFactory GEOMETRIES = new GeometryFactory();
     private static final double SIDE = 1e-3;
 
+    private final String prefix;
     private final int zones;
     private final int columns;
     private final Random random;
     /** By road, the zone that it is in. */
     private final List<Integer> places = new ArrayList<>();
 
-    GridWorld(int entities, int zones, long seed) {
+    /** @param prefix is the first levels of every id and category */
+    GridWorld(String prefix, int entities, int zones, long seed) {
+        this.prefix = prefix;
         this.zones = zones;
         this.columns = (int) Math.ceil(Math.sqrt(zones));
         this.random = new Random(seed);
@@ -57,12 +60,12 @@ final class GridWorld {
         return places.get(road);
     }
 
-    static String zoneId(int zone) {
-        return "zone/" + zone;
+    String zoneId(int zone) {
+        return prefix + "/zone/" + zone;
     }
 
-    static String id(int road) {
-        return "road/" + road;
+    String id(int road) {
+        return prefix + "/road/" + road;
     }
 
     /** Moves the road into another zone. */
@@ -72,8 +75,9 @@ final class GridWorld {
     }
 
     /** The roads in a zone. */
-    static String descriptor(int zone) {
-        return "{\"stages\": [{\"references\": [\"" + zoneId(zone) + "\"], \"categories\": [\"road\"]}]}";
+    String descriptor(int zone) {
+        return "{\"stages\": [{\"references\": [\"" + zoneId(zone) + "\"], \"categories\": [\"" + prefix
+                + "/road\"]}]}";
     }
 
     private PhysicalEntity road(int road) {
@@ -94,7 +98,8 @@ final class GridWorld {
         return 52 + row * SIDE;
     }
 
-    private static PhysicalEntity entity(String id, String category, Geometry geometry) {
-        return new PhysicalEntity(EntityId.of(id), geometry, new TreeSet<>(List.of(Category.of(category))));
+    private PhysicalEntity entity(String id, String category, Geometry geometry) {
+        return new PhysicalEntity(
+                EntityId.of(id), geometry, new TreeSet<>(List.of(Category.of(prefix + "/" + category))));
     }
 }

@@ -25,11 +25,13 @@ final class QueryService implements AutoCloseable {
     private record Worker(ExecutorService thread, Zones.Lookup queries) {}
 
     private final String prefix;
+    private final GridWorld world;
     private final List<Worker> workers = new ArrayList<>();
     private final List<MqttClient> clients = new ArrayList<>();
 
-    private QueryService(String prefix) {
+    private QueryService(String prefix, GridWorld world) {
         this.prefix = prefix;
+        this.world = world;
     }
 
     /**
@@ -37,9 +39,9 @@ final class QueryService implements AutoCloseable {
      *
      * @param prefix of the topic names; the last level of each is the number of a road
      */
-    static QueryService start(MqttAddress broker, String prefix, int qos, int workers, Zones zones)
+    static QueryService start(MqttAddress broker, String prefix, int qos, int workers, GridWorld world, Zones zones)
             throws MeasurementException, InterruptedException {
-        QueryService service = new QueryService(prefix);
+        QueryService service = new QueryService(prefix, world);
         try {
             for (int w = 0; w < workers; w++) {
                 service.workers.add(new Worker(Executors.newSingleThreadExecutor(), zones.lookup()));
@@ -61,8 +63,12 @@ final class QueryService implements AutoCloseable {
     }
 
     /** Topic filter of what is published again for a zone. */
-    static String topicFilter(String prefix, int zone) {
-        return prefix + "/" + GridWorld.zoneId(zone) + "/+";
+    static String topicFilter(String prefix, String zoneId) {
+        return levelsOf(prefix, zoneId) + "/+";
+    }
+
+    private static String levelsOf(String prefix, String zoneId) {
+        return prefix + "/zone" + zoneId.substring(zoneId.lastIndexOf('/'));
     }
 
     private void received(Mqtt5Publish message, MqttClient out) {
@@ -73,14 +79,14 @@ final class QueryService implements AutoCloseable {
         Worker worker = workers.get(road % workers.size());
         worker.thread().execute(() -> {
             try {
-                for (String zone : worker.queries().zonesOf(GridWorld.id(road))) {
+                for (String zone : worker.queries().zonesOf(world.id(road))) {
                     var unused = out.publish(message.extend()
-                            .topic(MqttTopic.of(prefix + "/" + zone + "/" + number))
+                            .topic(MqttTopic.of(levelsOf(prefix, zone) + "/" + number))
                             .build());
                 }
             } catch (MeasurementException e) {
                 // the copies are missed in the books
-                LOG.warn("nobody gets a publication of {}: {}", GridWorld.id(road), e.getMessage());
+                LOG.warn("nobody gets a publication of {}: {}", world.id(road), e.getMessage());
             }
         });
     }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kafka {@code host:port} of the running stack; null to start one
  * @param mqtt an edge of the running stack; null to start one
- * @param plain a broker without the bridge; null: one is started beside a stack that is started; a running stack's own edge
- *     otherwise, with messages and subscriptions that are not spatial
+ * @param plain a broker without the bridge; null: one is started beside a stack that is started; for one that runs, the
+ *     measurement says what it takes instead
  * @param settings of the stack, as in docs/configuration.md
  */
 public record StackChoice(

@@ -2,21 +2,27 @@ package io.hereabouts.perf.postgis;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.perf.Graph;
 import io.hereabouts.perf.Measurement;
 import io.hereabouts.perf.MeasurementException;
 import io.hereabouts.perf.Progress;
 import io.hereabouts.perf.Result;
 import io.hereabouts.perf.Target;
+import io.hereabouts.perf.kafka.RoutedRun;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.kafka.KafkaConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,7 +30,8 @@ import java.util.stream.IntStream;
 
 /**
  * Filter time over time, from the first publication of a process that has compiled nothing yet: detectors and roads of
- * Berlin publish, neighborhoods are what intersects areas of the city. First in memory, then in a database.
+ * Berlin publish, neighborhoods are what intersects areas of the city. First in memory, then in a database; last
+ * the same publications go through Kafka and a router.
  */
 public final class RealBenchmark {
 
@@ -46,34 +53,57 @@ public final class RealBenchmark {
     /**
      * Measures.
      *
-     * @throws MeasurementException if the data cannot be read, is too little, or the server refuses something
+     * @param kafka the one to use; empty: one is started
+     * @throws MeasurementException if the data cannot be read, is too little, or a server refuses something
      */
-    public static Result run(RealParameters parameters, PostgisServer server, Progress progress)
+    public static Result run(
+            RealParameters parameters, PostgisServer server, Optional<KafkaConnection> kafka, Progress progress)
             throws MeasurementException, InterruptedException {
         Result.Builder result = Result.of(parameters.scenario(server));
         Random random = new Random(parameters.seed());
-        try (OwnDatabase database = OwnDatabase.create(server);
-                Connection connection = database.connect();
-                IndexMapping index = new IndexMapping(MappingCase.NONE);
-                PairTable table = PairTable.fill(connection, MappingCase.NONE)) {
-            List<EntityId> publishers = fill(parameters, server, List.of(index, table), random, progress);
-            OwnDatabase.execute(connection, "VACUUM ANALYZE pair");
-            List<EntityId> drawn = IntStream.range(0, DRAWN)
-                    .mapToObj(i -> publishers.get(random.nextInt(publishers.size())))
-                    .toList();
-            List<PacedLookups.Pace> memory = measure("memory", index, drawn, parameters, progress);
-            List<PacedLookups.Pace> inDatabase = measure("database", table, drawn, parameters, progress);
-            long equal = 0;
-            for (EntityId publisher : publishers) {
-                equal += Arrays.equals(sorted(index, publisher), sorted(table, publisher)) ? 1 : 0;
-            }
-            report(result, parameters.rate(), memory, inDatabase);
+        try {
+            Map<NeighborhoodId, List<EntityId>> neighborhoods = resolve(parameters, server, random, progress);
+            List<EntityId> publishers = publishers(neighborhoods, parameters.publishers(), random);
+            RoutedRun work = new RoutedRun(
+                    parameters.seed(),
+                    neighborhoods,
+                    IntStream.range(0, DRAWN)
+                            .mapToObj(i -> publishers.get(random.nextInt(publishers.size())))
+                            .toList(),
+                    parameters.rate(),
+                    parameters.seconds());
+            long equal = lookUp(work, publishers, server, progress, result);
             result.book("publishers with equal answers", parameters.publishers(), equal);
+            work.measure(kafka, progress, result);
         } catch (SQLException | WorldUnavailableException | UnresolvableException e) {
             Interrupts.check();
             throw new MeasurementException("real", e);
         }
         return result.build();
+    }
+
+    /** Adds the figures of both modes; for how many publishers they find the same. */
+    private static long lookUp(
+            RoutedRun work, List<EntityId> publishers, PostgisServer server, Progress progress, Result.Builder result)
+            throws MeasurementException, InterruptedException, SQLException {
+        try (OwnDatabase database = OwnDatabase.create(server);
+                Connection connection = database.connect();
+                IndexMapping index = new IndexMapping(MappingCase.NONE);
+                PairTable table = PairTable.fill(connection, MappingCase.NONE)) {
+            for (Map.Entry<NeighborhoodId, List<EntityId>> each :
+                    work.neighborhoods().entrySet()) {
+                index.add(each.getKey(), each.getValue());
+                table.add(each.getKey(), each.getValue());
+            }
+            OwnDatabase.execute(connection, "VACUUM ANALYZE pair");
+            List<PacedLookups.Pace> memory = measure("memory", index, work, progress);
+            report(result, work.rate(), memory, measure("database", table, work, progress));
+            long equal = 0;
+            for (EntityId publisher : publishers) {
+                equal += Arrays.equals(sorted(index, publisher), sorted(table, publisher)) ? 1 : 0;
+            }
+            return equal;
+        }
     }
 
     private static long[] sorted(FilterMapping mapping, EntityId publisher) throws SQLException {
@@ -82,57 +112,55 @@ public final class RealBenchmark {
         return handles;
     }
 
-    /** Resolves the neighborhoods and adds them to each mapping; the publishers. */
-    private static List<EntityId> fill(
-            RealParameters parameters,
-            PostgisServer server,
-            List<FilterMapping> mappings,
-            Random random,
-            Progress progress)
+    /** Neighborhoods that are not empty, with their entities. */
+    private static Map<NeighborhoodId, List<EntityId>> resolve(
+            RealParameters parameters, PostgisServer server, Random random, Progress progress)
             throws MeasurementException, InterruptedException, SQLException, WorldUnavailableException,
                     UnresolvableException {
         progress.line("reading the city");
         List<PhysicalEntity> city =
                 CityCopies.of(parameters.seed(), parameters.data()).one();
-        Set<String> anywhere = new TreeSet<>();
+        Map<NeighborhoodId, List<EntityId>> neighborhoods = new LinkedHashMap<>();
         try (ResolveWorlds worlds = ResolveWorlds.fill(server, city, progress)) {
             Question.Source questions = new Question.Source(parameters.seed(), city);
             progress.line("resolving");
-            for (int n = 0; n < parameters.neighborhoods(); ) {
+            while (neighborhoods.size() < parameters.neighborhoods()) {
                 Interrupts.check();
                 double share = LEAST_SHARE + (MOST_SHARE - LEAST_SHARE) * random.nextDouble();
                 List<EntityId> of = worlds.memory().resolve(questions.next(IN_AN_AREA, share)).stream()
                         .map(id -> EntityId.of(String.valueOf(id)))
                         .toList();
                 if (!of.isEmpty()) {
-                    for (FilterMapping mapping : mappings) {
-                        mapping.add(MappingCase.neighborhood(n), of);
-                    }
-                    of.forEach(id -> anywhere.add(id.value()));
-                    n++;
+                    neighborhoods.put(MappingCase.neighborhood(neighborhoods.size()), of);
                 }
             }
         }
-        if (anywhere.size() < parameters.publishers()) {
-            throw new MeasurementException("only " + anywhere.size() + " entities are in a neighborhood, fewer than "
-                    + parameters.publishers() + " publishers");
+        return neighborhoods;
+    }
+
+    /** So many of the entities that are in a neighborhood. */
+    private static List<EntityId> publishers(
+            Map<NeighborhoodId, List<EntityId>> neighborhoods, int count, Random random) throws MeasurementException {
+        Set<String> anywhere = new TreeSet<>();
+        neighborhoods.values().forEach(entities -> entities.forEach(id -> anywhere.add(id.value())));
+        if (anywhere.size() < count) {
+            throw new MeasurementException(
+                    "only " + anywhere.size() + " entities are in a neighborhood, fewer than " + count + " publishers");
         }
         List<String> shuffled = new ArrayList<>(anywhere);
         Collections.shuffle(shuffled, random);
-        return shuffled.subList(0, parameters.publishers()).stream()
-                .map(EntityId::of)
-                .toList();
+        return shuffled.subList(0, count).stream().map(EntityId::of).toList();
     }
 
     /** Second by second. */
     private static List<PacedLookups.Pace> measure(
-            String mode, FilterMapping mapping, List<EntityId> drawn, RealParameters parameters, Progress progress)
+            String mode, FilterMapping mapping, RoutedRun work, Progress progress)
             throws SQLException, InterruptedException {
-        progress.line(mode + ": " + parameters.seconds() + " s");
+        progress.line(mode + ": " + work.seconds() + " s");
         List<PacedLookups.Pace> paces = new ArrayList<>();
-        for (int second = 0; second < parameters.seconds(); second++) {
+        for (int second = 0; second < work.seconds(); second++) {
             Interrupts.check();
-            paces.add(PacedLookups.run(mapping, drawn, parameters.rate(), MILLIS));
+            paces.add(PacedLookups.run(mapping, work.publishers(), work.rate(), MILLIS));
         }
         return paces;
     }

@@ -1,0 +1,266 @@
+package io.hereabouts.perf.kafka;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.perf.MeasurementException;
+import io.hereabouts.perf.Progress;
+import io.hereabouts.router.RouterConfig;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.TopicAdmin;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Kafka topics with neighborhoods that one edge is interested in, on which a router is offered publications at a fixed
+ * rate. For one thread.
+ */
+final class SteadyBed implements AutoCloseable {
+
+    /** A router that is no further behind than this holds the rate. */
+    static final double MOST_SECONDS_BEHIND = 1;
+
+    static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    private static final EdgeId EDGE = EdgeId.of("edge-0");
+    private static final TopicFilter EVERYTHING = TopicFilter.parse("#");
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue topics;
+    private final TopicPartition deliveries;
+    private final Producer<byte[], byte[]> producer;
+    private final Consumer<byte[], byte[]> consumer;
+    private final FilterSender filters;
+
+    /**
+     * About a second of a router's work.
+     *
+     * @param cpuNanos of its stream threads
+     * @param behind how many seconds' worth of the publications that were due it had not routed at the end
+     */
+    record Second(long nanos, long routed, long cpuNanos, double behind) {}
+
+    /**
+     * What came of a rate.
+     *
+     * @param from the offset of the first delivery
+     */
+    record Held(List<Second> seconds, long sent, long acknowledged, long from, long delivered) {
+
+        double perSecond() {
+            return 1e9 * routed() / seconds.stream().mapToLong(Second::nanos).sum();
+        }
+
+        double cpuMicros() {
+            return seconds.stream().mapToLong(Second::cpuNanos).sum() / 1e3 / routed();
+        }
+
+        List<Double> behind() {
+            return seconds.stream().map(Second::behind).toList();
+        }
+
+        double behindInFirstTenth() {
+            return behind(seconds.subList(0, tenth()));
+        }
+
+        double behindInLastTenth() {
+            return behind(seconds.subList(seconds.size() - tenth(), seconds.size()));
+        }
+
+        private long routed() {
+            return seconds.stream().mapToLong(Second::routed).sum();
+        }
+
+        private int tenth() {
+            return Math.max(1, seconds.size() / 10);
+        }
+
+        private static double behind(List<Second> some) {
+            return some.stream().mapToDouble(Second::behind).average().orElseThrow();
+        }
+    }
+
+    private SteadyBed(KafkaConnection kafka, TopicCatalogue topics) {
+        this.kafka = kafka;
+        this.topics = topics;
+        this.deliveries = new TopicPartition(topics.deliveries(EDGE), 0);
+        Map<String, Object> settings = kafka.producer("perf-load");
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 128L << 20);
+        this.producer = new KafkaProducer<>(settings);
+        this.consumer = new KafkaConsumer<>(kafka.consumer("perf-ends"));
+        // a record that is lost shows in the books
+        this.filters = new FilterSender(topics, record -> {
+            var unused = producer.send(record);
+        });
+    }
+
+    /**
+     * Creates the Kafka topics.
+     *
+     * @param id part of their names
+     */
+    static SteadyBed create(MeasuredKafka kafka, String id, int partitions)
+            throws ExecutionException, InterruptedException {
+        TopicCatalogue topics =
+                new TopicCatalogue(kafka.prefix() + id + ".", partitions, (short) 1, Duration.ofDays(1));
+        try (TopicAdmin admin = new TopicAdmin(kafka.connection(), topics)) {
+            admin.create(Stream.concat(topics.fixed().stream(), Stream.of(topics.deliveriesOf(EDGE)))
+                    .toList());
+        }
+        return new SteadyBed(kafka.connection(), topics);
+    }
+
+    /** The Kafka partition that the edge's deliveries go to. */
+    TopicPartition deliveries() {
+        return deliveries;
+    }
+
+    /** @param name of the consumer group, after the prefix of the Kafka topics */
+    RouterConfig config(String name) {
+        return RouterConfig.builder(kafka, topics)
+                .applicationId(topics.prefix() + name)
+                .build();
+    }
+
+    /** Adds a neighborhood; Kafka has it after {@link #flush}. */
+    void add(NeighborhoodId id, List<EntityId> entities) {
+        filters.send(id, entities, EVERYTHING, List.of(EDGE));
+    }
+
+    void flush() {
+        producer.flush();
+    }
+
+    /** A publication that can be sent again and again. */
+    ProducerRecord<byte[], byte[]> publication(EntityId entity, String topic, byte[] payload) {
+        return new ProducerRecord<>(
+                topics.publications(),
+                Partitions.partitionOf(entity, topics.partitions()),
+                entity.bytes(),
+                FramedPublication.of(topic, payload));
+    }
+
+    /** Begins to send these publications in turn, {@code rate} a second. */
+    SteadyLoad offer(List<ProducerRecord<byte[], byte[]>> publications, int rate) {
+        return SteadyLoad.start(producer, publications, rate);
+    }
+
+    /** Waits until a router that has just begun has said Applied for each interest. */
+    void awaitApplied(Contender router) throws InterruptedException, MeasurementException {
+        // routers before it have said so as well, unless they were closed first
+        long last = -1;
+        long begin = System.nanoTime();
+        while (end() < filters.interests() || end() != last) {
+            last = end();
+            requirePatience(router, begin, "interests are applied");
+        }
+    }
+
+    /**
+     * Offers publications, each of an entity that is in a neighborhood, and returns when all of them are delivered.
+     *
+     * @param warmUp seconds before those that are watched
+     */
+    Held hold(
+            Contender router,
+            List<ProducerRecord<byte[], byte[]>> publications,
+            int rate,
+            int warmUp,
+            int seconds,
+            Progress progress)
+            throws InterruptedException, MeasurementException {
+        long from = end();
+        SteadyLoad load = offer(publications, rate);
+        List<Second> watched = new ArrayList<>();
+        try (load) {
+            TimeUnit.SECONDS.sleep(warmUp);
+            StreamThreads threads = StreamThreads.of(router.applicationId());
+            while (watched.size() < seconds) {
+                Second second = watch(router, threads, load, rate);
+                watched.add(second);
+                if (watched.size() % 30 == 0) {
+                    progress.line(String.format(
+                            Locale.ROOT,
+                            "%d s: %,d sent, %.3f s behind",
+                            watched.size(),
+                            load.sent(),
+                            second.behind()));
+                }
+            }
+        }
+        long begin = System.nanoTime();
+        while (end() < from + load.acknowledged()) {
+            requirePatience(router, begin, "deliveries are written");
+        }
+        return new Held(watched, load.sent(), load.acknowledged(), from, end() - from);
+    }
+
+    private static Second watch(Contender router, StreamThreads threads, SteadyLoad load, int rate)
+            throws InterruptedException, MeasurementException {
+        long begin = System.nanoTime();
+        long cpu = threads.cpuNanos();
+        long before = router.processed();
+        TimeUnit.SECONDS.sleep(1);
+        if (load.failure() != null) {
+            throw new MeasurementException("Kafka did not take a publication", load.failure());
+        }
+        requireAlive(router);
+        long routed = router.processed();
+        // counted from when they were due, so that a producer that is held up does not hide it
+        double behind = (load.due() - routed) / (double) rate;
+        return new Second(System.nanoTime() - begin, routed - before, threads.cpuNanos() - cpu, behind);
+    }
+
+    /** Lets the audit read the deliveries from this offset on. */
+    void audit(RouteAudit audit, long from) {
+        audit.router(consumer, deliveries, from);
+    }
+
+    private static void requirePatience(Contender router, long begin, String what)
+            throws InterruptedException, MeasurementException {
+        requireAlive(router);
+        if (System.nanoTime() - begin > PATIENCE.toNanos()) {
+            throw new MeasurementException("waited " + PATIENCE + " until all " + what);
+        }
+        TimeUnit.SECONDS.sleep(1);
+    }
+
+    private static void requireAlive(Contender router) throws MeasurementException {
+        String problem = router.problem();
+        if (!problem.isEmpty()) {
+            throw new MeasurementException(router.applicationId() + ": " + problem);
+        }
+    }
+
+    private long end() {
+        return consumer.endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L);
+    }
+
+    @Override
+    public void close() {
+        // an interrupted client would not close
+        boolean interrupted = Thread.interrupted();
+        producer.close(Duration.ZERO);
+        consumer.close();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
