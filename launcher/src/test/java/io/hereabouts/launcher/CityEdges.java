@@ -8,13 +8,11 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.List;
 
 /** The Kafka topics, a resolver of a city and two edges in this process: all that routers meet. */
 final class CityEdges implements AutoCloseable {
 
     static final TopicCatalogue TOPICS = CityResolver.TOPICS;
-    static final List<EdgeId> IDS = List.of(EdgeId.of("east"), EdgeId.of("west"));
 
     private final Started started = new Started();
     private final Edge east;
@@ -24,8 +22,8 @@ final class CityEdges implements AutoCloseable {
             throws Exception {
         try {
             started.add(CityResolver.start(kafka.bootstrapServers(), city, metrics));
-            this.east = started.add(edge(IDS.get(0), kafka, limits, metrics));
-            this.west = started.add(edge(IDS.get(1), kafka, limits, metrics));
+            this.east = started.add(edge("east", kafka, limits, metrics));
+            this.west = started.add(edge("west", kafka, limits, metrics));
         } catch (Exception e) {
             started.close();
             throw e;
@@ -38,9 +36,9 @@ final class CityEdges implements AutoCloseable {
         return new CityEdges(KafkaConnection.to(kafka), city, limits, metrics);
     }
 
-    private static Edge edge(EdgeId id, KafkaConnection kafka, EdgeConfig.Limits limits, MeterRegistry metrics) {
+    private static Edge edge(String id, KafkaConnection kafka, EdgeConfig.Limits limits, MeterRegistry metrics) {
         return Edge.launch(
-                EdgeConfig.builder(id, kafka, TOPICS)
+                EdgeConfig.builder(EdgeId.of(id), kafka, TOPICS)
                         .listen("127.0.0.1", 0)
                         .limits(limits)
                         .build(),

@@ -16,7 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class DeliveryGaps implements Guarantee {
 
     private final Map<String, Integer> partitions = new ConcurrentHashMap<>();
-    private final PartitionGaps gaps = new PartitionGaps();
+    private final long[] last = new long[CityEdges.TOPICS.partitions()];
+    private long longest;
 
     @Override
     public String promise() {
@@ -27,7 +28,7 @@ final class DeliveryGaps implements Guarantee {
     public void publishing(Published publication, List<Expected> expected) {
         if (!expected.isEmpty()) {
             EntityId entity = EntityId.of(Objects.requireNonNull(publication.entity()));
-            partitions.put(publication.id(), Partitions.partitionOf(entity, CityEdges.TOPICS.partitions()));
+            partitions.put(publication.id(), Partitions.partitionOf(entity, last.length));
         }
     }
 
@@ -35,12 +36,20 @@ final class DeliveryGaps implements Guarantee {
     public void delivered(Delivered delivery) {
         Integer partition = partitions.get(delivery.publication());
         if (partition != null) {
-            gaps.came(partition);
+            came(partition, System.nanoTime());
         }
     }
 
-    Duration longest() {
-        return gaps.longest();
+    private synchronized void came(int partition, long now) {
+        if (last[partition] != 0) {
+            longest = Math.max(longest, now - last[partition]);
+        }
+        last[partition] = now;
+    }
+
+    /** Of all partitions; a gap that has not ended counts when it does. */
+    synchronized Duration longest() {
+        return Duration.ofNanos(longest);
     }
 
     @Override

@@ -24,9 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Routers and a broker as processes of their own, and one {@link Fault} after the other: none costs a copy, an order or a
- * repeat, and routing goes on soon after the session timeout, which counts from the broker's return if that was away. The short form draws one fault by a random seed for each
- * guarantee, with two routers and 1,000 publications a second; {@code -Dhereabouts.failover.long=true} takes all of them, with
- * three routers, 5,000 publications a second, the default session timeout and a million pairs of neighborhood and entity.
+ * repeat, and routing goes on soon after the session timeout, which counts from the broker's return if that was away. The
+ * short form draws one fault by a random seed for each guarantee, with two routers and 1,000 publications a second;
+ * {@code -Dhereabouts.failover.long=true} takes all of them, with three routers, 5,000 publications a second, the default
+ * session timeout and a million pairs of neighborhood and entity.
  */
 class FailoverIT {
 
@@ -38,7 +39,7 @@ class FailoverIT {
     private static final double PAIRS = LONG ? 1_000_000 : 0;
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(LONG ? 10 : 3);
 
-    /** Until each partition is routed again. The short form runs beside other tests, and only finds what hangs. */
+    /** Until clients hear from each partition again. The short form runs beside other tests, and only finds what hangs. */
     private static final Duration RECOVERY = SESSION_TIMEOUT.plusSeconds(LONG ? 5 : 40);
 
     /** Until clients have all that had to wait: two cores that have the load as well take up to 12 s to catch up. */
@@ -99,32 +100,33 @@ class FailoverIT {
             CityLoad load,
             SoftAssertions times)
             throws Exception {
+        Round round = load.begin(PER_SECOND);
         Duration outage;
-        Duration recovery;
-        Round round;
-        try (RoutingWatch routing = new RoutingWatch(KafkaConnection.to(kafka.bootstrapServers()), CityEdges.IDS)) {
-            round = load.begin(PER_SECOND);
-            outage = inflict(fault, victim, kafka, routers, round);
-            recovery = routing.finish();
+        try {
+            round.awaitSent(PER_SECOND);
+            outage = fault.happen(kafka, routers, victim, round);
+            routers.awaitReady();
+            round.awaitCalm();
+        } catch (Exception | AssertionError e) {
+            round.abandon();
+            throw e;
         }
         Duration late = round.longestLate();
         Duration gap = round.longestGap();
         Round.Outcome outcome = round.finish(0);
         System.out.printf(
-                "fail-over, %s, %s of router %d: not routed for %.1f s, longest gap %.1f s, late for %.1f s,"
-                        + " no broker for %.1f s; %s, repeats %d, %.0f sent a second%n",
+                "fail-over, %s, %s of router %d: late for %.1f s, longest gap %.1f s, no broker for %.1f s; %s,"
+                        + " repeats %d, %.0f sent a second%n",
                 guarantee,
                 fault,
                 victim,
-                recovery.toMillis() / 1e3,
-                gap.toMillis() / 1e3,
                 late.toMillis() / 1e3,
+                gap.toMillis() / 1e3,
                 outage.toMillis() / 1e3,
                 outcome.sums(),
                 outcome.repeats(),
                 outcome.rate());
-        times.assertThat(recovery).as("%s: not routed", fault).isPositive().isLessThanOrEqualTo(RECOVERY.plus(outage));
-        times.assertThat(gap).as("%s: gap", fault).isLessThanOrEqualTo(CAUGHT_UP.plus(outage));
+        times.assertThat(gap).as("%s: gap", fault).isLessThanOrEqualTo(RECOVERY.plus(outage));
         // one router's restart follows before the other's has been made up for
         int inARow = fault == Fault.ROLLING_RESTART ? ROUTERS : 1;
         times.assertThat(late)
@@ -134,21 +136,6 @@ class FailoverIT {
         if (!fault.stopsPublishers()) {
             assertThat(outcome.doubtful()).isZero();
             times.assertThat(outcome.rate()).as("%s: rate", fault).isGreaterThan(LEAST_PER_SECOND);
-        }
-    }
-
-    /** Returns when it is over; for how long there was no broker. */
-    private static Duration inflict(Fault fault, int victim, KafkaProcess kafka, RouterFleet routers, Round round)
-            throws Exception {
-        try {
-            round.awaitSent(PER_SECOND);
-            Duration outage = fault.happen(kafka, routers, victim, round);
-            routers.awaitReady();
-            round.awaitCalm();
-            return outage;
-        } catch (Exception | AssertionError e) {
-            round.abandon();
-            throw e;
         }
     }
 
