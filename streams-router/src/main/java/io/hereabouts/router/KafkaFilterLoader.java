@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -43,11 +42,17 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
     private static final int REHEARSED_OFFSETS = 2_000;
     private static final Duration POLL = Duration.ofMillis(100);
 
+    /** Nobody polls an idle consumer, so it does not notice that its broker is gone: the next request would time out. */
+    private static final Duration FRESH = Duration.ofSeconds(5);
+
+    /** @param since as {@link System#nanoTime} */
+    private record Idle(Consumer<byte[], byte[]> consumer, long since) {}
+
     private final String topic;
     private final RouterConfig config;
     private final RouterMetrics metrics;
     private final Producer<byte[], byte[]> owners;
-    private final Deque<Consumer<byte[], byte[]>> idle = new ConcurrentLinkedDeque<>();
+    private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
     private final AtomicInteger consumers = new AtomicInteger();
     private volatile boolean closing;
 
@@ -145,7 +150,7 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
 
     /** Lends a consumer that is assigned the partition. One that has failed is not used again. */
     private long withConsumerOf(TopicPartition partition, ToLongFunction<Consumer<byte[], byte[]>> reading) {
-        Consumer<byte[], byte[]> consumer = Objects.requireNonNullElseGet(idle.poll(), this::consumer);
+        Consumer<byte[], byte[]> consumer = borrow();
         long result;
         try {
             consumer.assign(List.of(partition));
@@ -153,22 +158,36 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
             // drops what it has fetched beyond that
             consumer.unsubscribe();
         } catch (RuntimeException | Error e) {
-            consumer.close(CloseOptions.timeout(Duration.ZERO));
+            discard(consumer);
             throw e;
         } finally {
             metrics.loadEnds(partition);
         }
-        idle.push(consumer);
+        idle.push(new Idle(consumer, System.nanoTime()));
         if (closing) {
             closeIdle();
         }
         return result;
     }
 
-    private void closeIdle() {
-        for (Consumer<byte[], byte[]> consumer = idle.poll(); consumer != null; consumer = idle.poll()) {
-            consumer.close(CloseOptions.timeout(Duration.ZERO));
+    private Consumer<byte[], byte[]> borrow() {
+        for (Idle next = idle.poll(); next != null; next = idle.poll()) {
+            if (System.nanoTime() - next.since() < FRESH.toNanos()) {
+                return next.consumer();
+            }
+            discard(next.consumer());
         }
+        return consumer();
+    }
+
+    private void closeIdle() {
+        for (Idle next = idle.poll(); next != null; next = idle.poll()) {
+            discard(next.consumer());
+        }
+    }
+
+    private static void discard(Consumer<byte[], byte[]> consumer) {
+        consumer.close(CloseOptions.timeout(Duration.ZERO));
     }
 
     private Consumer<byte[], byte[]> consumer() {
