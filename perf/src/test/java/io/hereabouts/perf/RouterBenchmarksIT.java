@@ -41,7 +41,7 @@ class RouterBenchmarksIT {
                 .as(book.of())
                 .isEqualTo(book.expected())
                 .isGreaterThan(5_000));
-        assertThat(result.targets()).hasSize(2);
+        assertThat(result.targets()).hasSize(3);
     }
 
     @Test

@@ -17,20 +17,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Makes the records of {@code filters} as a resolver does. For one thread. */
+/** Sends the records of {@code filters} as a resolver does. For one thread. */
 final class FilterSender {
 
     private static final long EPOCH = 1;
 
     private final TopicCatalogue topics;
-    private final Consumer<ProducerRecord<byte[], byte[]>> out;
+    private final Sender out;
     private long version;
     private long interests;
 
-    FilterSender(TopicCatalogue topics, Consumer<ProducerRecord<byte[], byte[]>> out) {
+    FilterSender(TopicCatalogue topics, Sender out) {
         this.topics = topics;
         this.out = out;
     }
@@ -62,6 +60,6 @@ final class FilterSender {
     }
 
     private void send(int partition, byte[] key, byte[] value) {
-        out.accept(new ProducerRecord<>(topics.filters(), partition, key, value));
+        out.send(topics.filters(), partition, key, value);
     }
 }

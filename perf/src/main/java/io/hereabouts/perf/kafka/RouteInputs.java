@@ -11,14 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes what a router finds: filters as a resolver writes them, publications as an edge does. For one thread.
@@ -65,26 +61,15 @@ final class RouteInputs {
     private static void send(KafkaConnection kafka, Consumer<Sender> inputs) {
         Map<String, Object> settings = kafka.producer("perf-inputs");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
-        AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings)) {
-            inputs.accept((topic, partition, key, value) -> {
-                var unused = producer.send(new ProducerRecord<>(topic, partition, key, value), (ack, failed) -> {
-                    if (failed != null) {
-                        failure.compareAndSet(null, failed);
-                    }
-                });
-            });
-            producer.flush();
-            Exception failed = failure.get();
-            if (failed != null) {
-                throw new KafkaException("the inputs could not be written", failed);
-            }
+            Sender sender = new Sender(producer);
+            inputs.accept(sender);
+            sender.flush();
         }
     }
 
     private void filters(Sender sender) {
-        FilterSender filters = new FilterSender(
-                topics, record -> sender.send(record.topic(), record.partition(), record.key(), record.value()));
+        FilterSender filters = new FilterSender(topics, sender);
         for (int n = 0; n < parameters.neighborhoods(); n++) {
             filters.send(neighborhood(n), entitiesOf(n), TopicFilter.parse(shape.topicFilter()), shape.edgeIds());
         }
@@ -122,9 +107,5 @@ final class RouteInputs {
 
     private int partitionOf(String entity) {
         return Partitions.partitionOf(EntityId.of(entity), topics.partitions());
-    }
-
-    private interface Sender {
-        void send(String topic, int partition, byte[] key, byte[] value);
     }
 }

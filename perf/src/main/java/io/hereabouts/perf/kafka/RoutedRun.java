@@ -9,6 +9,7 @@ import io.hereabouts.perf.Progress;
 import io.hereabouts.perf.Result;
 import io.hereabouts.perf.Target;
 import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -61,8 +62,7 @@ public record RoutedRun(
         List<ProducerRecord<byte[], byte[]>> publications = publishers.stream()
                 .map(entity -> bed.publication(entity, "perf/state/" + entity, payload(random)))
                 .toList();
-        try (Contender router = RouterContender.start(bed.config("router"))) {
-            bed.awaitApplied(router);
+        try (Contender router = bed.startRouter("router", new SimpleMeterRegistry())) {
             progress.line("router: " + seconds + " s");
             return bed.hold(router, publications, rate, /* warmUp= */ 0, seconds, progress);
         }

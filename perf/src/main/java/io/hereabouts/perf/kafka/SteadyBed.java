@@ -11,6 +11,7 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,7 @@ final class SteadyBed implements AutoCloseable {
     private final TopicPartition deliveries;
     private final Producer<byte[], byte[]> producer;
     private final Consumer<byte[], byte[]> consumer;
+    private final Sender sender;
     private final FilterSender filters;
 
     /**
@@ -105,10 +107,8 @@ final class SteadyBed implements AutoCloseable {
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 128L << 20);
         this.producer = new KafkaProducer<>(settings);
         this.consumer = new KafkaConsumer<>(kafka.consumer("perf-ends"));
-        // a record that is lost shows in the books
-        this.filters = new FilterSender(topics, record -> {
-            var unused = producer.send(record);
-        });
+        this.sender = new Sender(producer);
+        this.filters = new FilterSender(topics, sender);
     }
 
     /**
@@ -145,7 +145,7 @@ final class SteadyBed implements AutoCloseable {
     }
 
     void flush() {
-        producer.flush();
+        sender.flush();
     }
 
     /** A publication that can be sent again and again. */
@@ -162,14 +162,16 @@ final class SteadyBed implements AutoCloseable {
         return SteadyLoad.start(producer, publications, rate);
     }
 
-    /** Waits until a router that has just begun has said Applied for each interest. */
-    void awaitApplied(Contender router) throws InterruptedException, MeasurementException {
-        // routers before it have said so as well, unless they were closed first
-        long last = -1;
-        long begin = System.nanoTime();
-        while (end() < filters.interests() || end() != last) {
-            last = end();
-            requirePatience(router, begin, "interests are applied");
+    /** Starts a router in a new group, and returns when it has said Applied for each interest. */
+    Contender startRouter(String name, SimpleMeterRegistry registry) throws InterruptedException, MeasurementException {
+        long answered = end() + filters.interests();
+        Contender router = RouterContender.start(config(name), registry);
+        try {
+            awaitEnd(answered, router, "interests are applied");
+            return router;
+        } catch (MeasurementException | InterruptedException | RuntimeException e) {
+            router.close();
+            throw e;
         }
     }
 
@@ -205,10 +207,7 @@ final class SteadyBed implements AutoCloseable {
                 }
             }
         }
-        long begin = System.nanoTime();
-        while (end() < from + load.acknowledged()) {
-            requirePatience(router, begin, "deliveries are written");
-        }
+        awaitEnd(from + load.acknowledged(), router, "deliveries are written");
         return new Held(watched, load.sent(), load.acknowledged(), from, end() - from);
     }
 
@@ -233,13 +232,16 @@ final class SteadyBed implements AutoCloseable {
         audit.router(consumer, deliveries, from);
     }
 
-    private static void requirePatience(Contender router, long begin, String what)
+    private void awaitEnd(long offset, Contender router, String what)
             throws InterruptedException, MeasurementException {
-        requireAlive(router);
-        if (System.nanoTime() - begin > PATIENCE.toNanos()) {
-            throw new MeasurementException("waited " + PATIENCE + " until all " + what);
+        long begin = System.nanoTime();
+        while (end() < offset) {
+            requireAlive(router);
+            if (System.nanoTime() - begin > PATIENCE.toNanos()) {
+                throw new MeasurementException("waited " + PATIENCE + " until all " + what);
+            }
+            TimeUnit.SECONDS.sleep(1);
         }
-        TimeUnit.SECONDS.sleep(1);
     }
 
     private static void requireAlive(Contender router) throws MeasurementException {

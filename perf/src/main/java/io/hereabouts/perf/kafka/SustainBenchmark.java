@@ -146,8 +146,7 @@ public final class SustainBenchmark {
 
     private void hold(LargeIndex index, Result.Builder result) throws InterruptedException, MeasurementException {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        try (Contender router = RouterContender.start(bed.config("hold"), registry)) {
-            bed.awaitApplied(router);
+        try (Contender router = bed.startRouter("hold", registry)) {
             SteadyBed.Held held = bed.hold(
                     router,
                     index.publications(DISTINCT_PUBLICATIONS, parameters.payload()),
@@ -164,12 +163,16 @@ public final class SustainBenchmark {
                 "hold: seconds behind, last tenth − first tenth",
                 "s",
                 List.of(held.behindInLastTenth() - held.behindInFirstTenth()));
+        Measurement atTheEnd =
+                new Measurement("hold: seconds behind, last tenth", "s", List.of(held.behindInLastTenth()));
         result.figure(new Measurement("hold: rate that was routed", "records/s", List.of(held.perSecond())))
                 .figure(new Measurement("hold: seconds behind", "s", held.behind()))
                 .figure(grown)
+                .figure(atTheEnd)
                 .figure(new Measurement("hold: router CPU a record", "µs", List.of(held.cpuMicros())))
                 .figure(new Measurement("index", "bytes a pair", List.of(indexBytes / pairs())))
                 .target(Target.atMost(SteadyBed.MOST_SECONDS_BEHIND, grown))
+                .target(Target.atMost(SteadyBed.MOST_SECONDS_BEHIND, atTheEnd))
                 .book("publications acknowledged", held.sent(), held.acknowledged())
                 .book("deliveries", held.acknowledged(), held.delivered());
     }

@@ -61,7 +61,9 @@ final class Alternative {
         return round;
     }
 
-    Round asFastAsItGoes(AlternativesParameters parameters) throws MeasurementException, InterruptedException {
+    /** @param withUse whether CPU time and bytes of this machine are figures of it */
+    Round asFastAsItGoes(AlternativesParameters parameters, boolean withUse)
+            throws MeasurementException, InterruptedException {
         Optional<MachineUse> before = MachineUse.now();
         long thrownAway = load.thrownAway();
         Round round = load.asFastAsItGoes(parameters.window(), Duration.ofSeconds(parameters.seconds()));
@@ -70,7 +72,7 @@ final class Alternative {
         add(Figure.THROUGHPUT, round.rate());
         add(Figure.COPIES, (round.delivered() + load.thrownAway() - thrownAway) / published);
         Optional<MachineUse> after = MachineUse.now();
-        if (before.isPresent() && after.isPresent()) {
+        if (withUse && before.isPresent() && after.isPresent()) {
             MachineUse use = after.get().since(before.get());
             add(Figure.CPU, use.cpuMillis() * 1e3 / published);
             add(Figure.BYTES, use.loopbackBytes() / published);

@@ -33,16 +33,23 @@ public final class AlternativesBenchmark implements AutoCloseable {
     private final AlternativesParameters parameters;
     private final Progress progress;
     private final GridWorld world;
+    private final String ids;
+    /** Whether all processes were started here, so that what the machine does is all that is done. */
+    private final boolean allHere;
+
     private final long run = RunIds.fresh();
     private final String name = "perf/" + HexFormat.of().toHexDigits(run);
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final List<Alternative> alternatives = new ArrayList<>();
 
-    private AlternativesBenchmark(AlternativesParameters parameters, Progress progress) {
+    private AlternativesBenchmark(AlternativesParameters parameters, StackChoice choice, Progress progress) {
         this.parameters = parameters;
         this.progress = progress;
+        this.allHere = choice.kafka() == null && choice.plain() == null;
+        // ids count as bytes that are sent, so they are long only where they have to be unique
+        this.ids = choice.kafka() == null ? "perf" : name;
         this.world =
-                new GridWorld(name, parameters.zones() + parameters.entities(), parameters.zones(), parameters.seed());
+                new GridWorld(ids, parameters.zones() + parameters.entities(), parameters.zones(), parameters.seed());
     }
 
     /**
@@ -56,7 +63,7 @@ public final class AlternativesBenchmark implements AutoCloseable {
         Result.Builder result = Result.of(parameters.scenario(choice));
         Optional<KafkaConnection> running;
         try (TestBed bed = TestBed.open(choice, progress);
-                AlternativesBenchmark benchmark = new AlternativesBenchmark(parameters, progress)) {
+                AlternativesBenchmark benchmark = new AlternativesBenchmark(parameters, choice, progress)) {
             running = bed.stays() ? Optional.of(bed.wiring().kafka()) : Optional.empty();
             benchmark.open(bed, choice.plain() == null ? bed.plainBroker() : choice.plain(), source);
             benchmark.measure();
@@ -65,8 +72,7 @@ public final class AlternativesBenchmark implements AutoCloseable {
             throw new MeasurementException("settings", e);
         }
         TableBenchmark.run(parameters.routing(), running, progress, result);
-        return result.note(
-                        "CPU and bytes: of all that runs on this machine, be it clients, brokers, Kafka or PostgreSQL")
+        return result.note("CPU and bytes: of the whole machine, and only if all brokers were started for the run")
                 .note("KTable: without topic filters and without MQTT, against the router alone")
                 .build();
     }
@@ -99,12 +105,12 @@ public final class AlternativesBenchmark implements AutoCloseable {
     }
 
     private void write(TestBed bed) throws MeasurementException, InterruptedException {
-        progress.line("adding " + parameters.entities() + " entities in " + parameters.zones() + " zones, ids " + name
-                + "/…");
+        progress.line(
+                "adding " + parameters.entities() + " entities in " + parameters.zones() + " zones, ids " + ids + "/…");
         // the first zone is written last, so the stack knows all when it knows that
         List<PhysicalEntity> entities = new ArrayList<>(world.entities());
         Collections.reverse(entities);
-        keep(GuestEntities.add(bed, name, entities, world.descriptor(0)));
+        keep(GuestEntities.add(bed, ids, entities, world.descriptor(0)));
     }
 
     private Load.Subscriber subscriber(String prefix, int zone, boolean spatial, boolean sorts) {
@@ -154,7 +160,7 @@ public final class AlternativesBenchmark implements AutoCloseable {
         }
         for (int r = 1; r <= parameters.rounds(); r++) {
             for (Alternative each : alternatives) {
-                Round round = each.asFastAsItGoes(parameters);
+                Round round = each.asFastAsItGoes(parameters, allHere);
                 progress.line(String.format(
                         Locale.ROOT,
                         "throughput, round %d of %d, %s: %.0f/s",

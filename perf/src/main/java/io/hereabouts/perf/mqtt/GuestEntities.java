@@ -13,14 +13,12 @@ import java.util.List;
  */
 final class GuestEntities implements AutoCloseable {
 
-    private final WorldTarget target;
-    private final boolean removed;
+    private final TestBed bed;
     private final String prefix;
     private final List<PhysicalEntity> entities;
 
-    private GuestEntities(WorldTarget target, boolean removed, String prefix, List<PhysicalEntity> entities) {
-        this.target = target;
-        this.removed = removed;
+    private GuestEntities(TestBed bed, String prefix, List<PhysicalEntity> entities) {
+        this.bed = bed;
         this.prefix = prefix;
         this.entities = entities;
     }
@@ -33,42 +31,44 @@ final class GuestEntities implements AutoCloseable {
      */
     static GuestEntities add(TestBed bed, String prefix, List<PhysicalEntity> entities, String proof)
             throws MeasurementException, InterruptedException {
+        GuestEntities guests = new GuestEntities(bed, prefix, entities);
         try {
-            GuestEntities guests =
-                    new GuestEntities(WorldTarget.open(bed.settings(), bed.wiring()), bed.stays(), prefix, entities);
-            try {
-                guests.write();
-                bed.awaitAccepted(prefix.replace('/', '-') + "-world", proof);
-            } catch (MeasurementException | RuntimeException | InterruptedException | WorldUnavailableException e) {
-                guests.close();
+            guests.write();
+            bed.awaitAccepted(prefix.replace('/', '-') + "-world", proof);
+            return guests;
+        } catch (MeasurementException | RuntimeException | InterruptedException e) {
+            // closes them, and a failure of that does not hide this one
+            try (guests) {
                 throw e;
             }
-            return guests;
+        }
+    }
+
+    private void write() throws MeasurementException {
+        try (WorldTarget target = WorldTarget.open(bed.settings(), bed.wiring())) {
+            for (PhysicalEntity entity : entities) {
+                target.upsert(entity);
+            }
+            target.finish();
         } catch (WorldUnavailableException | InvalidSettingsException e) {
             throw new MeasurementException("the world cannot be written", e);
         }
     }
 
-    private void write() throws WorldUnavailableException {
-        for (PhysicalEntity entity : entities) {
-            target.upsert(entity);
-        }
-        target.finish();
-    }
-
     @Override
     public void close() throws MeasurementException {
+        if (!bed.stays()) {
+            return;
+        }
         // Ctrl-C may have come as an interrupt, which Kafka's clients would answer at once
         boolean interrupted = Thread.interrupted();
-        try (target) {
-            if (!removed) {
-                return;
-            }
+        // a new one: anybody who has written to the world since has fenced the first
+        try (WorldTarget target = WorldTarget.open(bed.settings(), bed.wiring())) {
             for (PhysicalEntity entity : entities) {
                 target.delete(entity.id());
             }
             target.finish();
-        } catch (WorldUnavailableException e) {
+        } catch (WorldUnavailableException | InvalidSettingsException | RuntimeException e) {
             throw new MeasurementException("the entities " + prefix + "/# stay in the world", e);
         } finally {
             if (interrupted) {
