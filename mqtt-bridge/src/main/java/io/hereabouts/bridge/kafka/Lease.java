@@ -85,6 +85,11 @@ public final class Lease {
         }
     }
 
+    /** Whether this is the generation that it last reported as {@linkplain #readyFor ready}. */
+    public boolean isReadyFor(int someGeneration) {
+        return ready == someGeneration;
+    }
+
     /** How old the heartbeat is that Kafka has; empty if it has none. */
     public Optional<Duration> age(long now) {
         Long at = renewedAt;

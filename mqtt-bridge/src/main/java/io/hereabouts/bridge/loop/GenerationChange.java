@@ -75,7 +75,8 @@ public final class GenerationChange implements AutoCloseable {
      */
     public void tick() {
         int next = known.next().orElse(known.current()).number();
-        if (subscriptions.areActiveIn(next)) {
+        // nearly always it has said so, and need not go through all interests
+        if (!lease.isReadyFor(next) && subscriptions.areActiveIn(next)) {
             lease.readyFor(next);
         }
     }
