@@ -6,6 +6,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.perf.MeasurementException;
 import io.hereabouts.perf.Progress;
+import io.hereabouts.perf.process.MachineUse;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Partitions;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -54,9 +56,10 @@ final class SteadyBed implements AutoCloseable {
      * About a second of a router's work.
      *
      * @param cpuNanos of its stream threads
+     * @param machine what all processes and the kernel used meanwhile; empty where the system does not tell
      * @param behind how many seconds' worth of the publications that were due it had not routed at the end
      */
-    record Second(long nanos, long routed, long cpuNanos, double behind) {}
+    record Second(long nanos, long routed, long cpuNanos, Optional<MachineUse> machine, double behind) {}
 
     /**
      * What came of a rate.
@@ -75,6 +78,18 @@ final class SteadyBed implements AutoCloseable {
 
         List<Double> behind() {
             return seconds.stream().map(Second::behind).toList();
+        }
+
+        /** Second by second, how many cores the stream threads kept busy. */
+        List<Double> routerCores() {
+            return seconds.stream().map(s -> s.cpuNanos() / (double) s.nanos()).toList();
+        }
+
+        /** The same of the whole machine; empty where the system does not tell. */
+        List<Double> machineCores() {
+            return seconds.stream()
+                    .flatMap(s -> s.machine().map(use -> use.cpuMillis() * 1e6 / s.nanos()).stream())
+                    .toList();
         }
 
         double behindInFirstTenth() {
@@ -215,6 +230,7 @@ final class SteadyBed implements AutoCloseable {
             throws InterruptedException, MeasurementException {
         long begin = System.nanoTime();
         long cpu = threads.cpuNanos();
+        Optional<MachineUse> used = MachineUse.now();
         long before = router.processed();
         TimeUnit.SECONDS.sleep(1);
         if (load.failure() != null) {
@@ -224,7 +240,8 @@ final class SteadyBed implements AutoCloseable {
         long routed = router.processed();
         // counted from when they were due, so that a producer that is held up does not hide it
         double behind = (load.due() - routed) / (double) rate;
-        return new Second(System.nanoTime() - begin, routed - before, threads.cpuNanos() - cpu, behind);
+        Optional<MachineUse> machine = MachineUse.now().flatMap(now -> used.map(now::since));
+        return new Second(System.nanoTime() - begin, routed - before, threads.cpuNanos() - cpu, machine, behind);
     }
 
     /** Lets the audit read the deliveries from this offset on. */

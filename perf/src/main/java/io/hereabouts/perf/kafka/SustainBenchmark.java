@@ -175,5 +175,10 @@ public final class SustainBenchmark {
                 .target(Target.atMost(SteadyBed.MOST_SECONDS_BEHIND, atTheEnd))
                 .book("publications acknowledged", held.sent(), held.acknowledged())
                 .book("deliveries", held.acknowledged(), held.delivered());
+        result.figure(new Measurement("hold: busy with the stream thread", "cores", held.routerCores()));
+        if (!held.machineCores().isEmpty()) {
+            result.figure(
+                    new Measurement("hold: busy with anything, load and Kafka included", "cores", held.machineCores()));
+        }
     }
 }
