@@ -42,7 +42,7 @@ class FailoverIT {
     /** Until clients hear from each partition again. The short form runs beside other tests, and only finds what hangs. */
     private static final Duration RECOVERY = SESSION_TIMEOUT.plusSeconds(LONG ? 5 : 40);
 
-    /** Until clients have all that had to wait: two cores that have the load as well take up to 12 s to catch up. */
+    /** Until clients have all that had to wait: two cores that have the load as well take long to catch up. */
     private static final Duration CAUGHT_UP = SESSION_TIMEOUT.plusSeconds(LONG ? 15 : 40);
 
     private static final int PUBLISHERS = 20;

@@ -29,7 +29,10 @@ final class FilterLoads implements AutoCloseable {
     private static final int MAX_REMOVALS = 65_536;
     private static final long TOPIC_CACHE_BYTES = 4L << 20;
 
-    /** Besides the stream threads. Few, because for a moment an index that is being read takes more than twice the heap that it keeps. */
+    /**
+     * Besides the stream threads. Few, because for a moment an index that is being read takes more than twice the heap that
+     * it keeps.
+     */
     private static final int MOST_READERS = 4;
 
     private final FilterLoader loader;

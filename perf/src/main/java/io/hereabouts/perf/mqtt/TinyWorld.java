@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
@@ -27,15 +28,13 @@ final class TinyWorld implements AutoCloseable {
     private static final double STEP = 1e-4;
 
     private final String prefix;
-    private final List<String> detectors = new ArrayList<>();
+    private final List<String> detectors;
     private final GuestEntities guests;
 
-    private TinyWorld(TestBed bed, String prefix, int detectors) throws MeasurementException, InterruptedException {
+    private TinyWorld(String prefix, List<String> detectors, GuestEntities guests) {
         this.prefix = prefix;
-        for (int d = 0; d < detectors; d++) {
-            this.detectors.add(prefix + "/detector/" + d);
-        }
-        this.guests = GuestEntities.add(bed, prefix, entities(), withEveryEntity());
+        this.detectors = detectors;
+        this.guests = guests;
     }
 
     /**
@@ -44,7 +43,11 @@ final class TinyWorld implements AutoCloseable {
      * @param prefix begins every id, and is the category
      */
     static TinyWorld add(TestBed bed, String prefix, int detectors) throws MeasurementException, InterruptedException {
-        return new TinyWorld(bed, prefix, detectors);
+        List<String> ids = IntStream.range(0, detectors)
+                .mapToObj(d -> prefix + "/detector/" + d)
+                .toList();
+        return new TinyWorld(
+                prefix, ids, GuestEntities.add(bed, prefix, entities(prefix, ids), withEveryEntity(prefix, ids)));
     }
 
     /** Ids of the detectors. */
@@ -58,51 +61,53 @@ final class TinyWorld implements AutoCloseable {
      * @param variant neighborhoods of different variants are different ones with the same entities
      */
     String descriptor(int variant) {
-        return String.format(Locale.ROOT, "{\"stages\": [%s]}", inZone(variant));
+        return String.format(Locale.ROOT, "{\"stages\": [%s]}", inZone(prefix, variant));
     }
 
-    private String inZone(int variant) {
+    private static String inZone(String prefix, int variant) {
         return String.format(
                 Locale.ROOT,
                 "{\"references\": [\"%s\"], \"categories\": [\"%s\"], \"where\": {\"relation\": \"dwithin\", \"distance\": %.3f}}",
-                zone(),
-                category("detector"),
+                zone(prefix),
+                category(prefix, "detector"),
                 1 + variant / 1e3);
     }
 
-    private String zone() {
+    private static String zone(String prefix) {
         return prefix + "/zone";
     }
 
-    private String category(String name) {
+    private static String category(String prefix, String name) {
         return prefix + "/" + name;
     }
 
-    private List<PhysicalEntity> entities() {
+    private static List<PhysicalEntity> entities(String prefix, List<String> detectors) {
         List<PhysicalEntity> entities = new ArrayList<>();
         for (int d = 0; d < detectors.size(); d++) {
-            entities.add(entity(detectors.get(d), "detector", GEOMETRIES.createPoint(new Coordinate(d * STEP, 0))));
+            entities.add(
+                    entity(prefix, detectors.get(d), "detector", GEOMETRIES.createPoint(new Coordinate(d * STEP, 0))));
         }
         Envelope around = new Envelope(-STEP, detectors.size() * STEP, -STEP, STEP);
-        entities.add(entity(zone(), "zone", GEOMETRIES.toGeometry(around)));
+        entities.add(entity(prefix, zone(prefix), "zone", GEOMETRIES.toGeometry(around)));
         return entities;
     }
 
-    private PhysicalEntity entity(String id, String category, Geometry geometry) {
-        return new PhysicalEntity(EntityId.of(id), geometry, new TreeSet<>(List.of(Category.of(category(category)))));
+    private static PhysicalEntity entity(String prefix, String id, String category, Geometry geometry) {
+        return new PhysicalEntity(
+                EntityId.of(id), geometry, new TreeSet<>(List.of(Category.of(category(prefix, category)))));
     }
 
     /**
      * A stack's world may follow later, entity by entity. A neighborhood with a reference that is unknown is refused: one
      * that names every entity as a reference is accepted once the last is known.
      */
-    private String withEveryEntity() {
+    private static String withEveryEntity(String prefix, List<String> detectors) {
         return String.format(
                 Locale.ROOT,
                 "{\"stages\": [{\"references\": [%s], \"categories\": [\"%s\"]}, %s], \"select\": [1]}",
                 detectors.stream().map(id -> "\"" + id + "\"").collect(Collectors.joining(", ")),
-                category("zone"),
-                inZone(0));
+                category(prefix, "zone"),
+                inZone(prefix, 0));
     }
 
     @Override
