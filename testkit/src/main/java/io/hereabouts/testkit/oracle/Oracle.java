@@ -166,8 +166,8 @@ public final class Oracle {
     private record Active(Subscribed subscription, @Nullable Set<String> entities) {
         boolean matches(Published p) {
             return !(subscription.noLocal() && subscription.client().equals(p.publisher()))
-                    && Topics.matches(subscription.topicFilter(), p.topic())
-                    && (entities == null || (p.entity() != null && entities.contains(p.entity())));
+                    && (entities == null || (p.entity() != null && entities.contains(p.entity())))
+                    && Topics.matches(subscription.topicFilter(), p.topic());
         }
     }
 }
