@@ -365,10 +365,11 @@
 
   <profiles>
     <profile>
-      <!-- The long proofs: hundreds of killed processes instead of ten; some hours. -->
+      <!-- The long proofs: hundreds of killed processes instead of ten; some hours. Their load lasts long enough for the
+           optimizing compiler, without which edges in the test's process are slower than any that is deployed. -->
       <id>long</id>
       <properties>
-        <test.jvm.args>-Xmx2g -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200
+        <test.jvm.args>-Xmx2g -XX:TieredStopAtLevel=4 -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200
           -Dhereabouts.resolver.descriptors=10000 -Dhereabouts.schemas.fuzz=1000000
           -Dhereabouts.failover.long=true -Dhereabouts.growth.partitions=3,12,64
           -Dhereabouts.books.publications=100000 -Dhereabouts.books.rate=5000 -Dhereabouts.edge.kills=10
