@@ -22,8 +22,11 @@ final class TopicCache {
      */
     private static final int MAX_CACHED_FILTERS = 16_384;
 
-    /** More names than that do not stay in the processor's nearer caches. */
-    private static final int MANY = 1_024;
+    /**
+     * More names than that do not stay in the processor's nearer caches: each partition has its own, and all records pass
+     * through those caches, too.
+     */
+    private static final int MANY = 128;
 
     private final long halfBound;
     private final TopicFilters filters;
