@@ -6,8 +6,6 @@ package io.hereabouts.schemas.record;
  */
 public final class DeliveryBytes {
 
-    private static final int MAX_VARINT = 10;
-
     private DeliveryBytes() {}
 
     /**
@@ -18,25 +16,38 @@ public final class DeliveryBytes {
      */
     public static byte[] encode(
             int generation, int partition, long owner, long offset, long[] handles, int count, byte[] publication) {
-        byte[] head = new byte[Framing.HEADER_BYTES + MAX_VARINT * (7 + count)];
+        int size = Framing.HEADER_BYTES + sizeOf(generation) + sizeOf(partition) + sizeOf(owner) + sizeOf(offset);
+        size += (count > 0 ? sizeOf(count) : 0) + sizeOf(0) + sizeOf(publication.length) + publication.length;
+        for (int i = 0; i < count; i++) {
+            size += sizeOf(handles[i]);
+        }
+        byte[] framed = new byte[size];
         int at = 1;
-        at = writeInt(head, at, SchemaIds.DELIVERY);
-        at = writeVarint(head, at, generation);
-        at = writeVarint(head, at, partition);
-        at = writeVarint(head, at, owner);
-        at = writeVarint(head, at, offset);
+        at = writeInt(framed, at, SchemaIds.DELIVERY);
+        at = writeVarint(framed, at, generation);
+        at = writeVarint(framed, at, partition);
+        at = writeVarint(framed, at, owner);
+        at = writeVarint(framed, at, offset);
         if (count > 0) {
-            at = writeVarint(head, at, count);
+            at = writeVarint(framed, at, count);
             for (int i = 0; i < count; i++) {
-                at = writeVarint(head, at, handles[i]);
+                at = writeVarint(framed, at, handles[i]);
             }
         }
-        at = writeVarint(head, at, 0);
-        at = writeVarint(head, at, publication.length);
-        byte[] framed = new byte[at + publication.length];
-        System.arraycopy(head, 0, framed, 0, at);
+        at = writeVarint(framed, at, 0);
+        at = writeVarint(framed, at, publication.length);
         System.arraycopy(publication, 0, framed, at, publication.length);
         return framed;
+    }
+
+    /** Bytes that {@link #writeVarint} writes. */
+    private static int sizeOf(long value) {
+        int bits = Long.SIZE - Long.numberOfLeadingZeros(zigzag(value) | 1);
+        return (bits + 6) / 7;
+    }
+
+    private static long zigzag(long value) {
+        return (value << 1) ^ (value >> 63);
     }
 
     private static int writeInt(byte[] to, int at, int value) {
@@ -49,7 +60,7 @@ public final class DeliveryBytes {
 
     /** Avro's long: zigzag, 7 bits a byte, least significant first. */
     private static int writeVarint(byte[] to, int at, long value) {
-        long rest = (value << 1) ^ (value >> 63);
+        long rest = zigzag(value);
         int next = at;
         while ((rest & ~0x7fL) != 0) {
             to[next++] = (byte) ((rest & 0x7f) | 0x80);
