@@ -6,18 +6,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +111,44 @@ class SessionRestartIT {
                 assertThat(stack.table(stack.topics.subscriptions())).isEmpty());
         await().untilAsserted(
                         () -> assertThat(stack.table(stack.topics.interests())).isEmpty());
+    }
+
+    @Test
+    void shouldKeepOnePayloadForAllClientsWhateverTheyCallTheNeighborhood() throws IOException {
+        int clients = 8;
+        byte[] incompressible = new byte[1_000_000];
+        new Random(1).nextBytes(incompressible);
+        Edge first = stack.keeping(folder);
+        for (int c = 0; c < clients; c++) {
+            Client sleeper = sleeper(first, "sleeper-" + c);
+            sleeper.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "name-" + c);
+            sleeper.mqtt.disconnect();
+        }
+
+        stack.client(first, "p")
+                .mqtt
+                .publish(Client.message("t", QOS_1, "", "entity", "a1")
+                        .extend()
+                        .payload(incompressible)
+                        .build());
+        await().untilAsserted(() -> assertThat(reached()).isEqualTo(clients));
+        first.close();
+
+        try (Stream<Path> files = Files.walk(folder)) {
+            assertThat(files.filter(file -> file.toString().contains("publish_payload_store"))
+                            .mapToLong(file -> file.toFile().length())
+                            .sum())
+                    .as("bytes of HiveMQ's payload store")
+                    .isBetween(1L * incompressible.length, 3L * incompressible.length);
+        }
+        Edge second = stack.keeping(folder);
+        for (int c = 0; c < clients; c++) {
+            Client again = resume(second, "sleeper-" + c);
+            Mqtt5Publish copy = await().until(again.received::poll, Objects::nonNull);
+            assertThat(copy.getPayloadAsBytes()).isEqualTo(incompressible);
+            assertThat(EdgeStack.property(copy, "neighborhood-id")).containsExactly("name-" + c);
+            again.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+        }
     }
 
     @Test

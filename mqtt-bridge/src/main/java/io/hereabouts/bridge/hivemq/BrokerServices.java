@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -106,11 +107,13 @@ final class BrokerServices implements Broker {
         Publication p = message.publication();
         try {
             if (queues.isPresent()) {
-                return queues.get().add(message, note, () -> copy(message, p.getTopic(), p.getQos())
-                        .build());
+                Supplier<Publish> common =
+                        () -> copy(message, p.getTopic(), p.getQos(), List.of()).build();
+                return queues.get().add(message, names.neighborhoodId(), note, common);
             }
             String topic = message.copy().via().brokerTopic(p.getTopic());
-            Publish publish = copy(message, topic, message.copy().qos())
+            Publish publish = copy(
+                            message, topic, message.copy().qos(), message.copy().neighborhoodIds())
                     .userProperty(DeliveryNote.PROPERTY, note)
                     .build();
             return publisher
@@ -130,11 +133,11 @@ final class BrokerServices implements Broker {
         }));
     }
 
-    private PublishBuilder copy(Outgoing message, String topic, int qos) {
+    private PublishBuilder copy(Outgoing message, String topic, int qos, List<String> neighborhoodIds) {
         PublishBuilder builder =
                 builder(message.publication(), topic, message.expiresAt()).qos(Qos.valueOf(qos));
         builder.userProperty(names.entity(), message.entity());
-        message.copy().neighborhoodIds().forEach(id -> builder.userProperty(names.neighborhoodId(), id));
+        neighborhoodIds.forEach(id -> builder.userProperty(names.neighborhoodId(), id));
         return builder.userProperty(names.publicationId(), message.publication().getPublicationId());
     }
 

@@ -36,12 +36,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientQueues {
 
-    /** What copies of a publication have in common if their clients call its neighborhoods the same. */
-    private record Shared(Publication publication, List<String> neighborhoodIds, PUBLISH message) {
+    /** What the copies of a publication have in common, its payload above all. */
+    private record Shared(Publication publication, PUBLISH message) {
         @SuppressWarnings("ReferenceEquality") // comparing payloads would take longer than sharing them saves
         boolean isOf(Outgoing copy) {
-            return publication == copy.publication()
-                    && neighborhoodIds.equals(copy.copy().neighborhoodIds());
+            return publication == copy.publication();
         }
     }
 
@@ -73,9 +72,12 @@ final class ClientQueues {
         ClientQueuePersistence store =
                 (ClientQueuePersistence) field(PublishDistributorImpl.class, "clientQueuePersistence", distributor);
         ClientQueues queues = new ClientQueues(service, message, distributor, store);
-        PUBLISH first = queues.message(
-                Builders.publish().topic("t").payload(ByteBuffer.allocate(1)).build());
-        if (with(first, "note").getPublishId() != first.getPublishId()) {
+        PUBLISH first = queues.message(Builders.publish()
+                .topic("t")
+                .payload(ByteBuffer.allocate(1))
+                .userProperty("n", "v")
+                .build());
+        if (with(first, "n", List.of(), "note").getPublishId() != first.getPublishId()) {
             throw new IllegalStateException("copies of a message have payloads of their own");
         }
         return queues;
@@ -98,22 +100,23 @@ final class ClientQueues {
     /**
      * Puts a copy into the queue of its client.
      *
+     * @param neighborhoodId name of the user properties that say what the client calls the copy's neighborhoods
      * @param note goes with the copy, as a user property
-     * @param common builds the message without the note, with the publication's QoS; only called if the last message
-     *     cannot be shared
+     * @param common builds the message without these two, with the publication's QoS and with the publication id as its
+     *     last user property; only called if the last message was of another publication
      * @return whether the client has a session; completes on the thread that writes the queue, which must not be held
      *     up
      */
-    CompletableFuture<Boolean> add(Outgoing copy, String note, Supplier<Publish> common) {
+    CompletableFuture<Boolean> add(Outgoing copy, String neighborhoodId, String note, Supplier<Publish> common) {
         Shared shared = last;
         if (shared == null || !shared.isOf(copy)) {
-            shared = new Shared(copy.publication(), copy.copy().neighborhoodIds(), message(common.get()));
+            shared = new Shared(copy.publication(), message(common.get()));
             last = shared;
         }
         CompletableFuture<Boolean> taken = new CompletableFuture<>();
         Futures.addCallback(
                 distributor.sendMessageToSubscriber(
-                        with(shared.message(), note),
+                        with(shared.message(), neighborhoodId, copy.copy().neighborhoodIds(), note),
                         copy.copy().client(),
                         copy.copy().qos(),
                         false,
@@ -144,14 +147,16 @@ final class ClientQueues {
         return CompletableFuture.runAsync(() -> store.publishAvailable(client));
     }
 
-    private static PUBLISH with(PUBLISH publish, String note) {
-        ImmutableList<MqttUserProperty> properties = ImmutableList.<MqttUserProperty>builder()
-                .addAll(publish.getUserProperties().asList())
-                .add(new MqttUserProperty(DeliveryNote.PROPERTY, note))
-                .build();
+    /** The message with the same payload, the neighborhoods before its last user property, and the note after it. */
+    private static PUBLISH with(PUBLISH publish, String neighborhoodId, List<String> neighborhoods, String note) {
+        List<MqttUserProperty> common = publish.getUserProperties().asList();
+        ImmutableList.Builder<MqttUserProperty> properties = ImmutableList.builder();
+        properties.addAll(common.subList(0, common.size() - 1));
+        neighborhoods.forEach(id -> properties.add(new MqttUserProperty(neighborhoodId, id)));
+        properties.add(common.get(common.size() - 1), new MqttUserProperty(DeliveryNote.PROPERTY, note));
         return new PUBLISHFactory.Mqtt5Builder()
                 .fromPublish(publish)
-                .withUserProperties(Mqtt5UserProperties.of(properties))
+                .withUserProperties(Mqtt5UserProperties.of(properties.build()))
                 .build();
     }
 }
