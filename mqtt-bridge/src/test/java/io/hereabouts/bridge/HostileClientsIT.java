@@ -234,6 +234,19 @@ class HostileClientsIT {
         othersAreServed();
     }
 
+    /** Beyond the default of {@code edge.max-payload}, and beyond that of {@code mqtt.max-packet}, which CONNACK names. */
+    @ParameterizedTest
+    @ValueSource(ints = {(1 << 20) + 1, 2 << 20})
+    void shouldSayThatAPayloadIsTooLarge(int bytes) throws Exception {
+        try (RawMqtt client = raw("127.0.0.1")) {
+            client.connect(utf8("large"), "alice", "secret", NO_PROPERTIES);
+            assertThat(client.reason()).isZero();
+            client.sendQos1("traffic/alice/a", "vehicle/alice", "x".repeat(bytes));
+            assertThat(client.reason()).isEqualTo(0x95);
+        }
+        othersAreServed();
+    }
+
     @Test
     void shouldSurviveManyBombsOfUserPropertiesAtOnce() throws Exception {
         byte[] bomb = RawMqtt.userProperties(400_000, "", "");

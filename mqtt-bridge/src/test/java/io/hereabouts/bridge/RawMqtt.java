@@ -156,6 +156,11 @@ final class RawMqtt implements Closeable {
         return publish((qos == 1 ? QOS_1 : QOS_2) | DUP, packetId, topic, userProperties(1, "entity", entity), payload);
     }
 
+    /** A PUBLISH at QoS 1 about an entity, without a wait for any answer. */
+    void sendQos1(String topic, String entity, String payload) throws IOException {
+        sendPublish(QOS_1, 1, topic, userProperties(1, "entity", entity), payload);
+    }
+
     /** A PUBREL; returns when its PUBCOMP has come. */
     void release(int packetId) throws IOException {
         send(PUBREL, new byte[] {(byte) (packetId >> 8), (byte) packetId});
@@ -166,7 +171,8 @@ final class RawMqtt implements Closeable {
         in.readNBytes(length(in));
     }
 
-    private int publish(int type, int packetId, String topic, byte[] properties, String payload) throws IOException {
+    private void sendPublish(int type, int packetId, String topic, byte[] properties, String payload)
+            throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream body = new DataOutputStream(bytes);
         text(body, topic.getBytes(StandardCharsets.UTF_8));
@@ -175,6 +181,10 @@ final class RawMqtt implements Closeable {
         body.write(properties);
         body.write(payload.getBytes(StandardCharsets.UTF_8));
         send(type, bytes.toByteArray());
+    }
+
+    private int publish(int type, int packetId, String topic, byte[] properties, String payload) throws IOException {
+        sendPublish(type, packetId, topic, properties, payload);
         InputStream in = socket.getInputStream();
         if (in.read() != ((type & ~DUP) == QOS_1 ? 0x40 : 0x50)) {
             return -1;
