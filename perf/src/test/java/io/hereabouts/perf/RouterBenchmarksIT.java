@@ -2,6 +2,8 @@ package io.hereabouts.perf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.perf.index.IndexBenchmark;
+import io.hereabouts.perf.index.IndexParameters;
 import io.hereabouts.perf.kafka.RouteBenchmark;
 import io.hereabouts.perf.kafka.RouteParameters;
 import io.hereabouts.perf.kafka.ScaleBenchmark;
@@ -42,6 +44,19 @@ class RouterBenchmarksIT {
                 .isEqualTo(book.expected())
                 .isGreaterThan(5_000));
         assertThat(result.targets()).hasSize(3);
+    }
+
+    @Test
+    void shouldFindTheSameInTheIndexTheMapAndBothStores() throws Exception {
+        Result result = IndexBenchmark.run(
+                new IndexParameters(SEED, 20_000, List.of(10), List.of(), 1, 256, true), System.out::println);
+
+        System.out.println(Report.text(result));
+        // the fifth is the index again, asked for entities that are in no neighborhood
+        assertThat(result.books()).hasSize(5).allSatisfy(book -> assertThat(book.actual())
+                .as(book.of())
+                .isEqualTo(book.expected())
+                .isPositive());
     }
 
     @Test
