@@ -62,7 +62,7 @@ public final class MappingBenchmark {
         Random random = new Random(parameters.seed());
         long found = 0;
         long equal = 0;
-        try (PairTable table = PairTable.fill(connection, shape)) {
+        try (PairTable table = PairTable.fill(connection, "pair", shape)) {
             for (int r = 0; r <= parameters.rounds(); r++) {
                 Interrupts.check();
                 List<EntityId> entities = Stream.generate(() -> shape.draw(random))

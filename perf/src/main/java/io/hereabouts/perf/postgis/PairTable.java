@@ -22,21 +22,29 @@ final class PairTable implements FilterMapping {
     private static final int BATCH = 1 << 20;
 
     private final Connection connection;
+    private final String name;
     private final PreparedStatement lookup;
     private final PreparedStatement add;
     private final PreparedStatement remove;
 
-    private PairTable(Connection connection) throws SQLException {
+    private PairTable(Connection connection, String name) throws SQLException {
         this.connection = connection;
-        this.lookup = connection.prepareStatement("SELECT neighborhood FROM pair WHERE entity = ?");
-        this.add = connection.prepareStatement("INSERT INTO pair SELECT ?, unnest(?::text[])");
-        this.remove = connection.prepareStatement("DELETE FROM pair WHERE neighborhood = ?");
+        this.name = name;
+        this.lookup = connection.prepareStatement("SELECT neighborhood FROM " + name + " WHERE entity = ?");
+        this.add = connection.prepareStatement("INSERT INTO " + name + " SELECT ?, unnest(?::text[])");
+        this.remove = connection.prepareStatement("DELETE FROM " + name + " WHERE neighborhood = ?");
     }
 
-    /** A new table with these pairs. */
-    static PairTable fill(Connection connection, MappingCase shape) throws SQLException, InterruptedException {
+    /**
+     * A new table with these pairs, in the server's memory as far as it has room.
+     *
+     * @param name an SQL identifier that needs no quotes
+     */
+    static PairTable fill(Connection connection, String name, MappingCase shape)
+            throws SQLException, InterruptedException {
         OwnDatabase.execute(
-                connection, "CREATE TABLE pair (neighborhood bigint NOT NULL, entity text COLLATE \"C\" NOT NULL)");
+                connection,
+                "CREATE TABLE " + name + " (neighborhood bigint NOT NULL, entity text COLLATE \"C\" NOT NULL)");
         CopyManager copy = connection.unwrap(PGConnection.class).getCopyAPI();
         StringBuilder rows = new StringBuilder();
         for (int n = 0; n < shape.neighborhoods(); n++) {
@@ -48,19 +56,28 @@ final class PairTable implements FilterMapping {
             }
             if (rows.length() > BATCH || n == shape.neighborhoods() - 1) {
                 Interrupts.check();
-                copy(copy, rows);
+                copy(copy, name, rows);
                 rows.setLength(0);
             }
         }
-        OwnDatabase.execute(connection, "CREATE INDEX ON pair (neighborhood)");
-        OwnDatabase.execute(connection, "CREATE INDEX ON pair (entity)");
-        OwnDatabase.execute(connection, "VACUUM ANALYZE pair");
-        return new PairTable(connection);
+        OwnDatabase.execute(connection, "CREATE INDEX ON " + name + " (neighborhood)");
+        OwnDatabase.execute(connection, "CREATE INDEX ON " + name + " (entity)");
+        OwnDatabase.execute(connection, "VACUUM ANALYZE " + name);
+        readIntoBuffers(connection, name);
+        return new PairTable(connection, name);
     }
 
-    private static void copy(CopyManager copy, StringBuilder rows) throws SQLException {
+    /** COPY, CREATE INDEX and sequential scans leave little in the server's buffers; a scan of an index leaves all. */
+    private static void readIntoBuffers(Connection connection, String name) throws SQLException {
+        OwnDatabase.execute(connection, "SET enable_seqscan = off");
+        OwnDatabase.execute(connection, "SELECT count(neighborhood) FROM " + name + " WHERE entity >= ''");
+        OwnDatabase.execute(connection, "SELECT count(*) FROM " + name + " WHERE neighborhood IS NOT NULL");
+        OwnDatabase.execute(connection, "RESET enable_seqscan");
+    }
+
+    private static void copy(CopyManager copy, String name, StringBuilder rows) throws SQLException {
         try {
-            copy.copyIn("COPY pair FROM STDIN", new StringReader(rows.toString()));
+            copy.copyIn("COPY " + name + " FROM STDIN", new StringReader(rows.toString()));
         } catch (IOException e) {
             throw new IllegalStateException("a string can be read", e);
         }
@@ -103,6 +120,6 @@ final class PairTable implements FilterMapping {
         lookup.close();
         add.close();
         remove.close();
-        OwnDatabase.execute(connection, "DROP TABLE pair");
+        OwnDatabase.execute(connection, "DROP TABLE " + name);
     }
 }

@@ -13,7 +13,6 @@ import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -70,11 +69,7 @@ public final class PaperBenchmark {
                 Connection connection = database.connect()) {
             PaperMappings mappings = new PaperMappings(parameters, connection, progress);
             for (PaperExperiment experiment : experiments) {
-                List<PaperPoint> points = new ArrayList<>();
-                for (int x : experiment.xs(parameters.most())) {
-                    points.add(mappings.measure(experiment, x));
-                }
-                report(experiment, points);
+                report(experiment, mappings.measure(experiment, experiment.xs(parameters.most())));
             }
         }
     }

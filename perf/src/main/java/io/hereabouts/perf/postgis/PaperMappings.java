@@ -13,7 +13,11 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
-/** Filter times and times to add a filter, in both modes. Memory and database take turns in each round. */
+/**
+ * Filter times and times to add a filter, in both modes. All places of an experiment are there at once and take turns, as
+ * memory and database do: what disturbs for longer than a turn, such as a new table being written to disk, is none of
+ * their growth.
+ */
 final class PaperMappings {
 
     private static final int RATE = 100_000;
@@ -36,87 +40,147 @@ final class PaperMappings {
         this.progress = progress;
     }
 
-    PaperPoint measure(PaperExperiment experiment, int x) throws SQLException, InterruptedException {
+    List<PaperPoint> measure(PaperExperiment experiment, List<Integer> xs) throws SQLException, InterruptedException {
+        List<Place> places = new ArrayList<>();
+        for (int x : xs) {
+            places.add(place(experiment, x));
+        }
+        for (int r = 0; r <= parameters.rounds(); r++) {
+            progress.line(parameters.round(experiment, r));
+            for (Place place : places) {
+                Interrupts.check();
+                place.round();
+            }
+        }
+        List<PaperPoint> points = new ArrayList<>();
+        for (Place place : places) {
+            points.add(place.point());
+            // after a failure the table goes with its database
+            place.filled().table().close();
+        }
+        return points;
+    }
+
+    private Place place(PaperExperiment experiment, int x) throws SQLException, InterruptedException {
         return switch (experiment) {
-            case RATE -> lookups(x, new MappingCase(NEIGHBORHOODS, ENTITIES, 1), x);
-            case SUBSCRIPTIONS -> lookups(x, new MappingCase(x, ENTITIES_OF_MANY, 1), RATE);
-            case SIZE -> lookups(x, new MappingCase(NEIGHBORHOODS, x, 1), RATE);
-            case ADD_SIZE -> adds(x, new MappingCase(NEIGHBORHOODS, x, 1));
-            case ADD_COUNT -> adds(x, new MappingCase(x, ENTITIES, 1));
+            case RATE -> new Lookups(fill(x, NEIGHBORHOODS, ENTITIES), x);
+            case SUBSCRIPTIONS -> new Lookups(fill(x, x, ENTITIES_OF_MANY), RATE);
+            case SIZE -> new Lookups(fill(x, NEIGHBORHOODS, x), RATE);
+            case ADD_SIZE -> new Adds(fill(x, NEIGHBORHOODS, x));
+            case ADD_COUNT -> new Adds(fill(x, x, ENTITIES));
             case STAGES, SCOPE -> throw new IllegalArgumentException(experiment + " is about resolution");
         };
     }
 
-    private PaperPoint lookups(double x, MappingCase shape, int rate) throws SQLException, InterruptedException {
-        progress.line(shape.name() + " at " + rate + "/s");
-        List<PacedLookups.Pace> memory = new ArrayList<>();
-        List<PacedLookups.Pace> database = new ArrayList<>();
-        Random random = new Random(parameters.seed());
-        long right = 0;
-        try (IndexMapping index = new IndexMapping(shape);
-                PairTable table = PairTable.fill(connection, shape)) {
-            for (int r = 0; r <= parameters.rounds(); r++) {
-                Interrupts.check();
-                List<EntityId> entities =
-                        Stream.generate(() -> shape.draw(random)).limit(DRAWN).toList();
-                PacedLookups.Pace inMemory = PacedLookups.run(index, entities, rate, parameters.millis());
-                PacedLookups.Pace inDatabase = PacedLookups.run(table, entities, rate, parameters.millis());
-                if (r > 0) {
-                    memory.add(inMemory);
-                    database.add(inDatabase);
-                }
-            }
-            for (int i = 0; i < CHECKS; i++) {
-                EntityId entity = shape.draw(random);
-                right += Arrays.equals(index.handles(entity), table.handles(entity)) ? 1 : 0;
-            }
+    private Filled fill(int x, int neighborhoods, int entities) throws SQLException, InterruptedException {
+        MappingCase shape = new MappingCase(neighborhoods, entities, 1);
+        progress.line("filling " + shape.name());
+        return new Filled(x, shape, new IndexMapping(shape), PairTable.fill(connection, "pair_" + x, shape));
+    }
+
+    private static <T> List<T> withoutWarmUp(List<T> rounds) {
+        return rounds.subList(1, rounds.size());
+    }
+
+    /** The same pairs in memory and in the database. */
+    private record Filled(int x, MappingCase shape, IndexMapping index, PairTable table) {}
+
+    /** What is measured at one x. */
+    private interface Place {
+        Filled filled();
+
+        /** Measures both modes once more; the first time is the warm-up. */
+        void round() throws SQLException;
+
+        PaperPoint point() throws SQLException;
+    }
+
+    /** Looks up random entities at a rate. */
+    private final class Lookups implements Place {
+        private final Filled filled;
+        private final int rate;
+        private final Random random = new Random(parameters.seed());
+        private final List<PacedLookups.Pace> memory = new ArrayList<>();
+        private final List<PacedLookups.Pace> database = new ArrayList<>();
+
+        Lookups(Filled filled, int rate) {
+            this.filled = filled;
+            this.rate = rate;
         }
-        return new PaperPoint(x, Mode.of(rate, memory), Mode.of(rate, database), CHECKS, right);
+
+        @Override
+        public Filled filled() {
+            return filled;
+        }
+
+        @Override
+        public void round() throws SQLException {
+            List<EntityId> entities = draw(DRAWN);
+            memory.add(PacedLookups.run(filled.index(), entities, rate, parameters.millis()));
+            database.add(PacedLookups.run(filled.table(), entities, rate, parameters.millis()));
+        }
+
+        @Override
+        public PaperPoint point() throws SQLException {
+            long right = 0;
+            for (EntityId entity : draw(CHECKS)) {
+                right += Arrays.equals(
+                                filled.index().handles(entity), filled.table().handles(entity))
+                        ? 1
+                        : 0;
+            }
+            return new PaperPoint(
+                    filled.x(),
+                    Mode.of(rate, withoutWarmUp(memory)),
+                    Mode.of(rate, withoutWarmUp(database)),
+                    CHECKS,
+                    right);
+        }
+
+        private List<EntityId> draw(int count) {
+            return Stream.generate(() -> filled.shape().draw(random))
+                    .limit(count)
+                    .toList();
+        }
     }
 
     /** Adds one filter more, and removes it again, which is not measured: what is there stays as much. */
-    private PaperPoint adds(double x, MappingCase shape) throws SQLException, InterruptedException {
-        progress.line(shape.name() + ": adding");
-        List<Double> memory = new ArrayList<>();
-        List<Double> database = new ArrayList<>();
-        Random random = new Random(parameters.seed());
-        Added added = new Added(shape, random, parameters.millis());
-        try (IndexMapping index = new IndexMapping(shape);
-                PairTable table = PairTable.fill(connection, shape)) {
-            for (int r = 0; r <= parameters.rounds(); r++) {
-                Interrupts.check();
-                double inMemory = added.micros(index);
-                double inDatabase = added.micros(table);
-                if (r > 0) {
-                    memory.add(inMemory);
-                    database.add(inDatabase);
-                }
-            }
-        }
-        return new PaperPoint(x, Mode.of(memory), Mode.of(database), added.checks, added.right);
-    }
-
-    /** Filters that come and go. */
-    private static final class Added {
-        private final MappingCase shape;
-        private final Random random;
-        private final int millis;
-        private int next;
+    private final class Adds implements Place {
+        private final Filled filled;
+        private final Random random = new Random(parameters.seed());
+        private final List<Double> memory = new ArrayList<>();
+        private final List<Double> database = new ArrayList<>();
+        private int added;
         private long checks;
         private long right;
 
-        Added(MappingCase shape, Random random, int millis) {
-            this.shape = shape;
-            this.random = random;
-            this.millis = millis;
-            this.next = shape.neighborhoods();
+        Adds(Filled filled) {
+            this.filled = filled;
         }
 
-        double micros(FilterMapping mapping) throws SQLException {
+        @Override
+        public Filled filled() {
+            return filled;
+        }
+
+        @Override
+        public void round() throws SQLException {
+            memory.add(micros(filled.index()));
+            database.add(micros(filled.table()));
+        }
+
+        @Override
+        public PaperPoint point() {
+            return new PaperPoint(
+                    filled.x(), Mode.of(withoutWarmUp(memory)), Mode.of(withoutWarmUp(database)), checks, right);
+        }
+
+        private double micros(FilterMapping mapping) throws SQLException {
+            MappingCase shape = filled.shape();
             Histogram nanos = new Histogram(3);
-            long end = System.nanoTime() + millis * 1_000_000L;
+            long end = System.nanoTime() + parameters.millis() * 1_000_000L;
             for (int i = 0; i < MIN_ADDS || System.nanoTime() < end; i++) {
-                NeighborhoodId neighborhood = MappingCase.neighborhood(next++);
+                NeighborhoodId neighborhood = MappingCase.neighborhood(shape.neighborhoods() + added++);
                 List<EntityId> entities = shape.entitiesOf(random.nextInt(shape.neighborhoods()));
                 long begin = System.nanoTime();
                 mapping.add(neighborhood, entities);

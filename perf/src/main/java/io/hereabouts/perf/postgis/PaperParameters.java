@@ -29,6 +29,11 @@ public record PaperParameters(
                 .throwIfAny();
     }
 
+    /** What to call a round in a line of progress; 0 is the one that is not counted. */
+    String round(PaperExperiment experiment, int round) {
+        return experiment.id() + ": " + (round == 0 ? "warm-up" : "round " + round + " of " + rounds);
+    }
+
     Scenario scenario(PostgisServer server) {
         Map<String, String> parameters = new LinkedHashMap<>();
         parameters.put(

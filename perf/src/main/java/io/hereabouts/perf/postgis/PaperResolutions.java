@@ -34,7 +34,7 @@ final class PaperResolutions {
         List<List<ResolveRound>> rounds = new ArrayList<>();
         xs.forEach(x -> rounds.add(new ArrayList<>()));
         for (int r = 0; r <= parameters.rounds(); r++) {
-            progress.line(experiment.id() + ": " + (r == 0 ? "warm-up" : "round " + r + " of " + parameters.rounds()));
+            progress.line(parameters.round(experiment, r));
             for (int i = 0; i < xs.size(); i++) {
                 rounds.get(i).add(round(experiment, xs.get(i)));
             }

@@ -89,7 +89,7 @@ public final class RealBenchmark {
         try (OwnDatabase database = OwnDatabase.create(server);
                 Connection connection = database.connect();
                 IndexMapping index = new IndexMapping(MappingCase.NONE);
-                PairTable table = PairTable.fill(connection, MappingCase.NONE)) {
+                PairTable table = PairTable.fill(connection, "pair", MappingCase.NONE)) {
             for (Map.Entry<NeighborhoodId, List<EntityId>> each :
                     work.neighborhoods().entrySet()) {
                 index.add(each.getKey(), each.getValue());
