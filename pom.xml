@@ -54,6 +54,7 @@
     <test.timeout.seconds>600</test.timeout.seconds>
     <it.timeout.seconds>1800</it.timeout.seconds>
     <it.forks>3</it.forks>
+    <it.compiler.level>1</it.compiler.level>
   </properties>
 
   <dependencyManagement>
@@ -254,7 +255,7 @@
             <!-- Integration tests mostly wait for processes to start and for time to pass. What they run is not run often
                  enough for the optimizing compiler, which would take half of their CPU time. -->
             <forkCount>${it.forks}</forkCount>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=1 ${test.jvm.args}</argLine>
+            <argLine>@{argLine} -XX:TieredStopAtLevel=${it.compiler.level} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*IT.java</include>
             </includes>
@@ -365,11 +366,10 @@
 
   <profiles>
     <profile>
-      <!-- The long proofs: hundreds of killed processes instead of ten; some hours. Their load lasts long enough for the
-           optimizing compiler, without which edges in the test's process are slower than any that is deployed. -->
+      <!-- The long proofs: hundreds of killed processes instead of ten; some hours. -->
       <id>long</id>
       <properties>
-        <test.jvm.args>-Xmx2g -XX:TieredStopAtLevel=4 -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200
+        <test.jvm.args>-Xmx2g -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200
           -Dhereabouts.resolver.descriptors=10000 -Dhereabouts.schemas.fuzz=1000000
           -Dhereabouts.failover.long=true -Dhereabouts.growth.partitions=3,12,64
           -Dhereabouts.books.publications=100000 -Dhereabouts.books.rate=5000 -Dhereabouts.edge.kills=10

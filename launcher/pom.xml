@@ -140,4 +140,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Long loads pay for the optimizing compiler; without it the edges in a test's process are slower than any that is
+           deployed. -->
+      <id>long</id>
+      <properties>
+        <it.compiler.level>4</it.compiler.level>
+      </properties>
+    </profile>
+  </profiles>
 </project>
