@@ -100,14 +100,14 @@ final class ClientQueues {
     /**
      * Puts a copy into the queue of its client.
      *
-     * @param neighborhoodId name of the user properties that say what the client calls the copy's neighborhoods
+     * @param property name of the user properties that say what the client calls the copy's neighborhoods
      * @param note goes with the copy, as a user property
      * @param common builds the message without these two, with the publication's QoS and with the publication id as its
      *     last user property; only called if the last message was of another publication
      * @return whether the client has a session; completes on the thread that writes the queue, which must not be held
      *     up
      */
-    CompletableFuture<Boolean> add(Outgoing copy, String neighborhoodId, String note, Supplier<Publish> common) {
+    CompletableFuture<Boolean> add(Outgoing copy, String property, String note, Supplier<Publish> common) {
         Shared shared = last;
         if (shared == null || !shared.isOf(copy)) {
             shared = new Shared(copy.publication(), message(common.get()));
@@ -116,7 +116,7 @@ final class ClientQueues {
         CompletableFuture<Boolean> taken = new CompletableFuture<>();
         Futures.addCallback(
                 distributor.sendMessageToSubscriber(
-                        with(shared.message(), neighborhoodId, copy.copy().neighborhoodIds(), note),
+                        with(shared.message(), property, copy.copy().neighborhoodIds(), note),
                         copy.copy().client(),
                         copy.copy().qos(),
                         false,
@@ -148,11 +148,11 @@ final class ClientQueues {
     }
 
     /** The message with the same payload, the neighborhoods before its last user property, and the note after it. */
-    private static PUBLISH with(PUBLISH publish, String neighborhoodId, List<String> neighborhoods, String note) {
+    private static PUBLISH with(PUBLISH publish, String property, List<String> neighborhoodIds, String note) {
         List<MqttUserProperty> common = publish.getUserProperties().asList();
         ImmutableList.Builder<MqttUserProperty> properties = ImmutableList.builder();
         properties.addAll(common.subList(0, common.size() - 1));
-        neighborhoods.forEach(id -> properties.add(new MqttUserProperty(neighborhoodId, id)));
+        neighborhoodIds.forEach(id -> properties.add(new MqttUserProperty(property, id)));
         properties.add(common.get(common.size() - 1), new MqttUserProperty(DeliveryNote.PROPERTY, note));
         return new PUBLISHFactory.Mqtt5Builder()
                 .fromPublish(publish)

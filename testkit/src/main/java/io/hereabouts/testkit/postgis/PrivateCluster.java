@@ -24,7 +24,7 @@ public final class PrivateCluster implements AutoCloseable {
     private static final String OWNER = "postgres";
 
     /** Room for the largest table of a measurement, which would time the disk otherwise; memory is taken when it is used. */
-    private static final String BUFFERS = "2GB";
+    private static final String SHARED_BUFFERS = "2GB";
 
     private final boolean root;
     private final Path bin;
@@ -157,7 +157,7 @@ public final class PrivateCluster implements AutoCloseable {
                 folder.resolve("log"),
                 "-o",
                 "-p " + port + " -k " + folder + " -c listen_addresses=127.0.0.1 -c fsync=off"
-                        + " -c synchronous_commit=off -c full_page_writes=off -c shared_buffers=" + BUFFERS);
+                        + " -c synchronous_commit=off -c full_page_writes=off -c shared_buffers=" + SHARED_BUFFERS);
     }
 
     private static Path binaries() throws PostgisMissingException {
