@@ -1,0 +1,46 @@
+package io.hereabouts.schemas.mqtt;
+
+import java.util.Locale;
+
+/** Why an edge or a router drops a message: the tag {@code reason} of their counter {@code dropped}. */
+public enum DropReason {
+    /** Kafka did not acknowledge the publication. */
+    KAFKA,
+    /** The publication was refused at QoS 0, which has no acknowledgement to say so. */
+    REFUSED,
+    /** Kafka deleted records before they were read. */
+    RETENTION,
+    /** A message on a topic of {@code bridge.topics} did not get from one edge to another. */
+    NOT_BRIDGED,
+    /** The client's queue at the edge is full. */
+    CLIENT_QUEUE_FULL,
+    /** The broker's own queue was full. */
+    BROKER_QUEUE,
+    /** QoS 0 for a client that is not connected. */
+    OFFLINE,
+    /** The session ended first. */
+    SESSION_ENDED,
+    /** The Message Expiry Interval has passed. */
+    EXPIRED,
+    /** The broker had no subscription to deliver it by. */
+    NOT_SUBSCRIBED,
+    /** The packet exceeds the client's Maximum Packet Size. */
+    PACKET_TOO_LARGE,
+    /** Another extension of the broker prevented the delivery. */
+    PREVENTED,
+    /** The shared subscription has no member left. */
+    GROUP_GONE,
+    /** Kafka did not acknowledge a publication that was rerouted to another member of a shared subscription. */
+    NOT_REROUTED,
+    /** The Kafka topic of the edge does not exist. */
+    EDGE_GONE,
+    /** The delivery exceeds the record size of the edge's Kafka topic. */
+    DELIVERY_TOO_LARGE;
+
+    private final String tag = name().toLowerCase(Locale.ROOT);
+
+    /** The value of the tag, such as {@code client_queue_full}. */
+    public String tag() {
+        return tag;
+    }
+}

@@ -1,0 +1,41 @@
+package io.hereabouts.schemas.mqtt;
+
+import java.util.Arrays;
+
+/** The MQTT reason codes that Hereabouts sends, by the names of MQTT 5.0 §2.4. */
+public enum ReasonCode {
+    SUCCESS(0x00),
+    UNSPECIFIED_ERROR(0x80),
+    IMPLEMENTATION_SPECIFIC_ERROR(0x83),
+    BAD_USER_NAME_OR_PASSWORD(0x86),
+    NOT_AUTHORIZED(0x87),
+    SERVER_UNAVAILABLE(0x88),
+    SERVER_BUSY(0x89),
+    SESSION_TAKEN_OVER(0x8E),
+    TOPIC_FILTER_INVALID(0x8F),
+    TOPIC_NAME_INVALID(0x90),
+    PACKET_TOO_LARGE(0x95),
+    QUOTA_EXCEEDED(0x97),
+    ADMINISTRATIVE_ACTION(0x98),
+    CONNECTION_RATE_EXCEEDED(0x9F),
+    MAXIMUM_CONNECT_TIME(0xA0);
+
+    private final int code;
+
+    ReasonCode(int code) {
+        this.code = code;
+    }
+
+    /** Returns the reason code with this value; {@link #UNSPECIFIED_ERROR} for a value that is not listed here. */
+    public static ReasonCode of(int code) {
+        return Arrays.stream(values())
+                .filter(known -> known.code == code)
+                .findFirst()
+                .orElse(UNSPECIFIED_ERROR);
+    }
+
+    /** The value in a packet or a Kafka record, 0 to 255. */
+    public int code() {
+        return code;
+    }
+}
