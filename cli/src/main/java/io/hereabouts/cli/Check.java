@@ -1,6 +1,6 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.replay.mqtt.Reasons;
+import io.hereabouts.replay.mqtt.MqttFailures;
 import java.util.Locale;
 
 /**
@@ -41,7 +41,7 @@ record Check(String name, State state, String detail, long millis) {
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
-            detail = Reasons.of(e);
+            detail = MqttFailures.of(e);
             state = State.FAILED;
         }
         return new Check(name, state, detail, (System.nanoTime() - begin) / 1_000_000);

@@ -3,8 +3,8 @@ package io.hereabouts.cli;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.kafka.LatestEntity;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.replay.mqtt.Reasons;
-import io.hereabouts.resolver.postgis.PostgisLook;
+import io.hereabouts.replay.mqtt.MqttFailures;
+import io.hereabouts.resolver.world.postgis.PostgisStatus;
 import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
@@ -98,7 +98,7 @@ final class Doctor {
     }
 
     private String postgis() throws Exception {
-        PostgisLook look = PostgisLook.at(wiring.postgis());
+        PostgisStatus look = PostgisStatus.read(wiring.postgis());
         if (look.pending() > 0) {
             throw new FailedException(
                     look.pending() + " migrations are to be made: start a resolver, or run 'hereabouts world list'");
@@ -113,7 +113,7 @@ final class Doctor {
             DoctorClient.connect(mqtt).close();
             return mqtt.address() + " accepts clients";
         } catch (Exception e) {
-            throw new FailedException("cannot connect to " + mqtt.address() + ": " + Reasons.of(e)
+            throw new FailedException("cannot connect to " + mqtt.address() + ": " + MqttFailures.of(e)
                     + "; start 'hereabouts edge', or name another with -h and -p");
         }
     }
@@ -127,7 +127,7 @@ final class Doctor {
             client.subscribe(DoctorClient.topic(), descriptor(place, "hereabouts-doctor"));
             return "resolves a neighborhood in " + millis(begin) + " ms";
         } catch (Exception e) {
-            throw new FailedException(Reasons.of(e) + "; look at the log of 'hereabouts resolver'");
+            throw new FailedException(MqttFailures.of(e) + "; look at the log of 'hereabouts resolver'");
         }
     }
 

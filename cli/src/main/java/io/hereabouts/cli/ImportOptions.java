@@ -87,13 +87,13 @@ final class ImportOptions {
     private CommandSpec spec;
 
     private enum Repeated {
-        LAST(ImportRules.RepeatedIds.LAST_WINS),
-        FIRST(ImportRules.RepeatedIds.FIRST_WINS),
-        REFUSE(ImportRules.RepeatedIds.REFUSE);
+        LAST(ImportRules.DuplicateIds.LAST_WINS),
+        FIRST(ImportRules.DuplicateIds.FIRST_WINS),
+        REFUSE(ImportRules.DuplicateIds.REFUSE);
 
-        private final ImportRules.RepeatedIds rule;
+        private final ImportRules.DuplicateIds rule;
 
-        Repeated(ImportRules.RepeatedIds rule) {
+        Repeated(ImportRules.DuplicateIds rule) {
             this.rule = rule;
         }
     }

@@ -7,7 +7,7 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5MessageException;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import io.hereabouts.model.topic.TopicName;
-import io.hereabouts.replay.mqtt.Reasons;
+import io.hereabouts.replay.mqtt.MqttFailures;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -96,7 +96,7 @@ final class PubCommand implements Callable<Integer> {
         try {
             client.connectWith().keepAlive(keepAlive).send();
         } catch (RuntimeException e) {
-            throw new FailedException("cannot connect to " + mqtt.address() + ": " + Reasons.of(e));
+            throw new FailedException("cannot connect to " + mqtt.address() + ": " + MqttFailures.of(e));
         }
         try {
             if (payload.lines) {
@@ -123,13 +123,13 @@ final class PubCommand implements Callable<Integer> {
                     client.publish(template.extend().payload(bytes).build());
             if (result.getError().isPresent()) {
                 throw new FailedException(
-                        "refused: " + Reasons.of(result.getError().get()));
+                        "refused: " + MqttFailures.of(result.getError().get()));
             }
         } catch (Mqtt5MessageException e) {
-            throw new FailedException("refused: " + Reasons.of(e));
+            throw new FailedException("refused: " + MqttFailures.of(e));
         } catch (RuntimeException e) {
             Throwable told = end.get();
-            throw new FailedException("not published: " + Reasons.of(told == null ? e : told));
+            throw new FailedException("not published: " + MqttFailures.of(told == null ? e : told));
         }
     }
 

@@ -2,8 +2,8 @@ package io.hereabouts.cli;
 
 import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.WorldFile;
-import io.hereabouts.resolver.postgis.PostgisConnection;
-import io.hereabouts.resolver.postgis.PostgisQuery;
+import io.hereabouts.resolver.world.postgis.PostgisConnection;
+import io.hereabouts.resolver.world.postgis.PostgisQuery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

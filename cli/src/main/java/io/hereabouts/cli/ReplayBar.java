@@ -1,7 +1,7 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.replay.Remark;
 import io.hereabouts.replay.ReplayProgress;
+import io.hereabouts.replay.RowWarning;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -14,7 +14,7 @@ import me.tongfei.progressbar.ProgressBarStyle;
 final class ReplayBar implements ReplayProgress, AutoCloseable {
 
     private static final int BAD_SHOWN = 20;
-    private static final int REMARKS_SHOWN = 3;
+    private static final int WARNINGS_SHOWN = 3;
 
     private final PrintWriter err;
     private final ProgressBar bar = Terminal.progressBar()
@@ -36,8 +36,8 @@ final class ReplayBar implements ReplayProgress, AutoCloseable {
     }
 
     @Override
-    public void remark(Path file, long line, Remark remark) {
-        tell(remark.tag(), REMARKS_SHOWN, file, line, remark.text());
+    public void warning(Path file, long line, RowWarning warning) {
+        tell(warning.tag(), WARNINGS_SHOWN, file, line, warning.text());
     }
 
     private void tell(String kind, int shown, Path file, long line, String text) {

@@ -10,7 +10,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.replay.mqtt.Reasons;
+import io.hereabouts.replay.mqtt.MqttFailures;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.settings.DurationConverter;
@@ -125,7 +125,7 @@ final class SubCommand implements Callable<Integer> {
             client.connectWith().keepAlive(mqtt.keepAlive()).send().get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new FailedException("cannot connect to " + mqtt.address() + ": "
-                    + (e instanceof TimeoutException ? "no answer in time" : Reasons.of(e)));
+                    + (e instanceof TimeoutException ? "no answer in time" : MqttFailures.of(e)));
         }
     }
 
@@ -135,7 +135,7 @@ final class SubCommand implements Callable<Integer> {
         } catch (TimeoutException e) {
             return count > 0 && received.get() < count && duration == null ? 1 : 0;
         } catch (ExecutionException e) {
-            throw new FailedException("refused: " + Reasons.of(e));
+            throw new FailedException("refused: " + MqttFailures.of(e));
         }
     }
 

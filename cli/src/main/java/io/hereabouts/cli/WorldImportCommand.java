@@ -5,7 +5,7 @@ import io.hereabouts.launcher.WorldImport;
 import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.launcher.WorldTarget;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.resolver.importing.Coverage;
+import io.hereabouts.resolver.importing.ImportScope;
 import io.hereabouts.resolver.importing.ImportSummary;
 import io.hereabouts.resolver.importing.SourceUnavailableException;
 import io.hereabouts.resolver.importing.WorldFile;
@@ -78,7 +78,7 @@ final class WorldImportCommand implements Callable<Integer> {
         static Outcome of(ImportSummary read, boolean dryRun, long missing, long deleted) {
             return new Outcome(
                     read.entities(),
-                    read.repeated(),
+                    read.duplicates(),
                     read.repaired(),
                     read.bad(),
                     read.incomplete(),
@@ -99,7 +99,7 @@ final class WorldImportCommand implements Callable<Integer> {
         List<WorldFile> files = source.files();
         StackSettings settings = options.load();
         Wiring wiring = Wiring.of(settings);
-        Optional<Coverage> coverage = deleteMissing ? Optional.of(new Coverage()) : Optional.empty();
+        Optional<ImportScope> coverage = deleteMissing ? Optional.of(new ImportScope()) : Optional.empty();
         try (WorldTarget target = dryRun ? WorldTarget.nowhere() : Reachable.target(settings, wiring)) {
             Outcome outcome;
             try {
@@ -117,7 +117,7 @@ final class WorldImportCommand implements Callable<Integer> {
         }
     }
 
-    private ImportSummary read(List<WorldFile> files, WorldTarget target, Optional<Coverage> coverage)
+    private ImportSummary read(List<WorldFile> files, WorldTarget target, Optional<ImportScope> coverage)
             throws Exception {
         try (ImportBar bar = new ImportBar(spec.commandLine().getErr())) {
             return WorldImport.run(files, target, coverage, bar);
@@ -128,7 +128,7 @@ final class WorldImportCommand implements Callable<Integer> {
         }
     }
 
-    private SortedSet<EntityId> missing(StackSettings settings, Wiring wiring, Coverage coverage) throws Exception {
+    private SortedSet<EntityId> missing(StackSettings settings, Wiring wiring, ImportScope coverage) throws Exception {
         if (coverage.withoutId() > 0) {
             throw new FailedException(coverage.withoutId()
                     + " refused features have no id, so nobody can say what is missing; nothing is deleted");

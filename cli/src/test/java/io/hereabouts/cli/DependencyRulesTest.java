@@ -71,7 +71,7 @@ class DependencyRulesTest {
     @ArchTest
     static final ArchRule onlyPostgisWorldAndItsHarnessSeeJdbc = noClasses()
             .that()
-            .resideOutsideOfPackages("io.hereabouts.resolver.postgis..", "io.hereabouts.perf.postgis..")
+            .resideOutsideOfPackages("io.hereabouts.resolver.world.postgis..", "io.hereabouts.perf.postgis..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..", "com.zaxxer..", "org.flywaydb..");

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.launcher.kafka.EmbeddedKafka;
-import io.hereabouts.resolver.postgis.PostgisConnection;
-import io.hereabouts.resolver.postgis.PostgisWorld;
 import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.postgis.PostgisConnection;
+import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.hereabouts.launcher;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.resolver.importing.Coverage;
 import io.hereabouts.resolver.importing.Feature;
 import io.hereabouts.resolver.importing.FeatureReader;
+import io.hereabouts.resolver.importing.ImportScope;
 import io.hereabouts.resolver.importing.ImportSummary;
 import io.hereabouts.resolver.importing.SourceUnavailableException;
 import io.hereabouts.resolver.importing.WorldFile;
@@ -43,7 +43,7 @@ public final class WorldImport {
      * @throws IOException if a file cannot be read to its end; the target has what was read before
      */
     public static ImportSummary run(
-            List<WorldFile> files, WorldTarget target, Optional<Coverage> coverage, Progress progress)
+            List<WorldFile> files, WorldTarget target, Optional<ImportScope> coverage, Progress progress)
             throws IOException, WorldUnavailableException {
         ImportSummary.Counter counter = new ImportSummary.Counter();
         for (WorldFile file : files) {
@@ -57,7 +57,7 @@ public final class WorldImport {
                         if (read.repaired() != null) {
                             progress.repaired(file.name(), read);
                         }
-                        if (read.repeated()) {
+                        if (read.duplicate()) {
                             progress.repeated(file.name(), read);
                         }
                     } else if (feature instanceof Feature.Bad wrong) {
@@ -81,7 +81,7 @@ public final class WorldImport {
     }
 
     /** The ids of a world's entities that belong to what was read and are not in it, sorted. */
-    public static SortedSet<EntityId> missing(WorldModel world, Coverage coverage) throws WorldUnavailableException {
+    public static SortedSet<EntityId> missing(WorldModel world, ImportScope coverage) throws WorldUnavailableException {
         SortedSet<EntityId> missing = new TreeSet<>();
         world.scan(entity -> {
             if (coverage.isMissing(entity)) {

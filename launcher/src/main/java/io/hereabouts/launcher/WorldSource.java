@@ -1,10 +1,10 @@
 package io.hereabouts.launcher;
 
-import io.hereabouts.resolver.kafka.EntitiesFeed;
-import io.hereabouts.resolver.memory.InMemoryWorld;
-import io.hereabouts.resolver.postgis.PostgisWorld;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.resolver.world.feed.EntitiesFeed;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.StackSettings;

@@ -2,11 +2,11 @@ package io.hereabouts.launcher;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.resolver.kafka.EntityMirror;
-import io.hereabouts.resolver.kafka.WorldWriter;
-import io.hereabouts.resolver.postgis.PostgisWorld;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.resolver.world.feed.EntityMirror;
+import io.hereabouts.resolver.world.feed.WorldWriter;
+import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.schemas.settings.StackSettings;
 
 /**

@@ -147,7 +147,7 @@ public final class EventTimes {
             if (!shiftGaps) {
                 throw new BadLineException(Kind.TIME_GAP, "time " + local + " does not exist in " + zone);
             }
-            return at(local, change.getOffsetBefore(), Remark.GAP_SHIFTED);
+            return at(local, change.getOffsetBefore(), RowWarning.GAP_SHIFTED);
         }
         boolean later =
                 switch (overlap) {
@@ -156,12 +156,12 @@ public final class EventTimes {
                     case ORDER -> order.isSecond(entity, change, local);
                 };
         return later
-                ? at(local, change.getOffsetAfter(), Remark.OVERLAP_LATER)
-                : at(local, change.getOffsetBefore(), Remark.OVERLAP_EARLIER);
+                ? at(local, change.getOffsetAfter(), RowWarning.OVERLAP_LATER)
+                : at(local, change.getOffsetBefore(), RowWarning.OVERLAP_EARLIER);
     }
 
-    private static EventTime at(LocalDateTime local, ZoneOffset offset, @Nullable Remark remark) {
-        return new EventTime(inRange(local.toInstant(offset).toEpochMilli()), remark);
+    private static EventTime at(LocalDateTime local, ZoneOffset offset, @Nullable RowWarning warning) {
+        return new EventTime(inRange(local.toInstant(offset).toEpochMilli()), warning);
     }
 
     private static long seconds(String text) {
@@ -187,7 +187,7 @@ public final class EventTimes {
 
     /**
      * @param millis since 1970-01-01T00:00Z
-     * @param remark what daylight saving did to it, null for nothing
+     * @param warning what daylight saving did to it, null for nothing
      */
-    record EventTime(long millis, @Nullable Remark remark) {}
+    record EventTime(long millis, @Nullable RowWarning warning) {}
 }

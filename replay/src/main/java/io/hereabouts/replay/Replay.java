@@ -25,10 +25,11 @@ public final class Replay {
     private final PublicationSink sink;
     private final PaceClock clock;
     private final ReplayProgress progress;
-    private final Tally tally;
-    private @Nullable Pacing pacing;
+    private final ReplayCounters tally;
+    private @Nullable Pacer pacing;
 
-    private Replay(ReplayConfig config, PublicationSink sink, PaceClock clock, ReplayProgress progress, Tally tally) {
+    private Replay(
+            ReplayConfig config, PublicationSink sink, PaceClock clock, ReplayProgress progress, ReplayCounters tally) {
         this.config = config;
         this.sink = sink;
         this.clock = clock;
@@ -53,7 +54,7 @@ public final class Replay {
                     .close();
         }
         try (RejectFile rejects = config.rejects() == null ? null : RejectFile.open(config.rejects())) {
-            Tally tally = new Tally(progress, rejects, metrics);
+            ReplayCounters tally = new ReplayCounters(progress, rejects, metrics);
             Replay replay = new Replay(config, sink, clock, progress, tally);
             String failure;
             Exception cause;
@@ -121,10 +122,10 @@ public final class Replay {
     private void sendAll(Readings readings) throws IOException, SinkFailedException, InterruptedException {
         for (Reading r = readings.next(); r != null; r = readings.next()) {
             if (tally.isOutOfOrder(r.eventTime())) {
-                tally.remark(config.files().get(r.file()), r.line(), Remark.OUT_OF_ORDER);
+                tally.warning(config.files().get(r.file()), r.line(), RowWarning.OUT_OF_ORDER);
             }
             if (pacing == null) {
-                pacing = new Pacing(config.pace(), r.eventTime(), clock.nanoTime());
+                pacing = new Pacer(config.pace(), r.eventTime(), clock.nanoTime());
             }
             long wait = pacing.waitNanos(r.eventTime(), clock.nanoTime());
             if (wait > 0) {

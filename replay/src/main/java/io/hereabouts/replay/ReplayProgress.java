@@ -17,7 +17,7 @@ public interface ReplayProgress {
     default void badLine(Path file, long line, String reason) {}
 
     /** A row became a publication, but is remarkable. */
-    default void remark(Path file, long line, Remark remark) {}
+    default void warning(Path file, long line, RowWarning warning) {}
 
     /** Rows were read, but nothing is sent yet: they are being sorted. */
     default void sorting(long rows) {}

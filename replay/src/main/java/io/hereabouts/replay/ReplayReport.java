@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param sent publications handed to the sink
  * @param acknowledged of those, by the time the replay ended
  * @param refused of those, by the reason that the other side gave
- * @param remarks rows that became publications but are remarkable, by {@link Remark#tag()}
+ * @param warnings rows that became publications but are remarkable, by {@link RowWarning#tag()}
  * @param pausesCut pauses in event time that were longer than the largest
  * @param firstEvent smallest event time sent, null if nothing was
  * @param lastEvent largest
@@ -29,7 +29,7 @@ public record ReplayReport(
         long sent,
         long acknowledged,
         Map<String, Long> refused,
-        Map<String, Long> remarks,
+        Map<String, Long> warnings,
         long pausesCut,
         @Nullable Instant firstEvent,
         @Nullable Instant lastEvent,
@@ -38,7 +38,7 @@ public record ReplayReport(
     public ReplayReport {
         badLines = Map.copyOf(badLines);
         refused = Map.copyOf(refused);
-        remarks = Map.copyOf(remarks);
+        warnings = Map.copyOf(warnings);
     }
 
     /** Bad lines of all reasons. */
@@ -65,7 +65,7 @@ public record ReplayReport(
         return "lines " + lines + ", bad " + bad() + (badLines.isEmpty() ? "" : " " + new TreeMap<>(badLines))
                 + (outside == 0 ? "" : ", outside " + outside) + ", sent " + sent + ", acknowledged " + acknowledged
                 + (refused.isEmpty() ? "" : ", refused " + refusedInAll() + " " + new TreeMap<>(refused))
-                + (remarks.isEmpty() ? "" : ", remarks " + new TreeMap<>(remarks))
+                + (warnings.isEmpty() ? "" : ", warnings " + new TreeMap<>(warnings))
                 + (pausesCut == 0 ? "" : ", pauses cut " + pausesCut)
                 + (firstEvent == null ? "" : ", " + firstEvent + " to " + lastEvent) + ", "
                 + String.format(Locale.ROOT, "%.1f s, %.0f/s", took.toNanos() / 1e9, perSecond());

@@ -144,8 +144,8 @@ final class RowReader implements Readings {
         }
         TopicName topic = topic(row);
         String payload = mapping.payload().of(row, time.millis());
-        if (time.remark() != null) {
-            listener.remark(file, lines.number(), time.remark());
+        if (time.warning() != null) {
+            listener.warning(file, lines.number(), time.warning());
         }
         String id = ids.of(lines.number(), entity, topic, line);
         return new Reading(time.millis(), index, lines.number(), entity, topic, id, payload);
@@ -211,6 +211,6 @@ final class RowReader implements Readings {
                 throws IOException {}
 
         /** A row becomes a publication all the same. */
-        default void remark(Path file, long line, Remark remark) {}
+        default void warning(Path file, long line, RowWarning warning) {}
     }
 }

@@ -78,18 +78,18 @@ class EventTimesTest {
         EventTimes times = EventTimes.of(List.of("x"), "dd.MM.yyyy H", BERLIN, true, Overlap.ORDER);
         assertThat(of(times, A, new OverlapOrder(), "31.03.2024 2"))
                 .isEqualTo(new EventTimes.EventTime(
-                        Instant.parse("2024-03-31T01:00:00Z").toEpochMilli(), Remark.GAP_SHIFTED));
-        assertThat(of(times, A, new OverlapOrder(), "31.03.2024 3").remark()).isNull();
+                        Instant.parse("2024-03-31T01:00:00Z").toEpochMilli(), RowWarning.GAP_SHIFTED));
+        assertThat(of(times, A, new OverlapOrder(), "31.03.2024 3").warning()).isNull();
     }
 
     @ParameterizedTest
     @CsvSource({"EARLIER, 2024-10-27T00:00:00Z, OVERLAP_EARLIER", "LATER, 2024-10-27T01:00:00Z, OVERLAP_LATER"})
-    void shouldTakeAnHourThatComesTwiceAsTheMappingSays(Overlap overlap, String instant, Remark remark)
+    void shouldTakeAnHourThatComesTwiceAsTheMappingSays(Overlap overlap, String instant, RowWarning warning)
             throws Exception {
         EventTimes times = EventTimes.of(List.of("x"), "dd.MM.yyyy H", BERLIN, false, overlap);
         for (int i = 0; i < 2; i++) {
             assertThat(of(times, A, new OverlapOrder(), "27.10.2024 2"))
-                    .isEqualTo(new EventTimes.EventTime(Instant.parse(instant).toEpochMilli(), remark));
+                    .isEqualTo(new EventTimes.EventTime(Instant.parse(instant).toEpochMilli(), warning));
         }
         assertThat(of(times, A, new OverlapOrder(), "27.10.2024 3"))
                 .isEqualTo(new EventTimes.EventTime(

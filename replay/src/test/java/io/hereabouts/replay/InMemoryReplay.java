@@ -27,7 +27,7 @@ abstract class InMemoryReplay {
     final SteppedClock clock = new SteppedClock();
     final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
     final List<String> bad = new ArrayList<>();
-    final List<String> remarks = new ArrayList<>();
+    final List<String> warnings = new ArrayList<>();
 
     ReplayReport run(ReplayConfig config) throws ReplayFailedException, IOException {
         ReplayProgress progress = new ReplayProgress() {
@@ -37,8 +37,8 @@ abstract class InMemoryReplay {
             }
 
             @Override
-            public void remark(Path file, long line, Remark remark) {
-                remarks.add(file.getFileName() + ":" + line + " " + remark);
+            public void warning(Path file, long line, RowWarning warning) {
+                warnings.add(file.getFileName() + ":" + line + " " + warning);
             }
         };
         return Replay.run(config, sink, clock, progress, metrics);

@@ -78,7 +78,7 @@ class ReplayFailureTest extends InMemoryReplay {
                         "too_long",
                         1L));
         assertThat(report.sent()).isEqualTo(3);
-        assertThat(report.remarks()).isEqualTo(Map.of("overlap_earlier", 1L));
+        assertThat(report.warnings()).isEqualTo(Map.of("overlap_earlier", 1L));
         assertThat(report.lines()).isEqualTo(13);
         assertThat(report.sent() + report.bad() + 2).as("header and empty line").isEqualTo(report.lines());
         assertThat(metrics.get("hereabouts.replay.bad.lines")

@@ -78,7 +78,7 @@ class ReplayOrderTest extends InMemoryReplay {
                             "mq/B 2024-03-01T01:00:00Z",
                             "mq/A 2024-03-01T02:00:00Z");
             assertThat(report.lines()).isEqualTo(7);
-            assertThat(report.remarks()).isEmpty();
+            assertThat(report.warnings()).isEmpty();
         }
     }
 
@@ -99,8 +99,8 @@ class ReplayOrderTest extends InMemoryReplay {
         assertThat(sink.sent)
                 .extracting(s -> s.entity().value())
                 .containsExactly("mq/A", "mq/C", "mq/A", "mq/B", "mq/B");
-        assertThat(report.remarks()).isEqualTo(Map.of("out_of_order", 1L));
-        assertThat(remarks).containsExactly("a.csv:4 OUT_OF_ORDER");
+        assertThat(report.warnings()).isEqualTo(Map.of("out_of_order", 1L));
+        assertThat(warnings).containsExactly("a.csv:4 OUT_OF_ORDER");
         assertThat(report.firstEvent()).isEqualTo(Instant.parse("2024-03-01T00:00:00Z"));
         assertThat(report.lastEvent()).isEqualTo(Instant.parse("2024-03-01T05:00:00Z"));
     }

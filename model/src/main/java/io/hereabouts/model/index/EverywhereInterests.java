@@ -42,7 +42,7 @@ final class EverywhereInterests {
             node.add(edge, epoch, version);
             size++;
             changes++;
-        } else if (Versions.isAfter(epoch, version, node.epochs[at], node.versions[at])) {
+        } else if (EpochVersions.isAfter(epoch, version, node.epochs[at], node.versions[at])) {
             node.epochs[at] = epoch;
             node.versions[at] = version;
         }
@@ -62,7 +62,7 @@ final class EverywhereInterests {
     void remove(TopicFilter filter, int edge, long epoch, long version) {
         Node node = find(filter);
         int at = node == null ? -1 : node.find(edge);
-        if (node == null || at < 0 || Versions.isAfter(node.epochs[at], node.versions[at], epoch, version)) {
+        if (node == null || at < 0 || EpochVersions.isAfter(node.epochs[at], node.versions[at], epoch, version)) {
             return;
         }
         node.remove(at);

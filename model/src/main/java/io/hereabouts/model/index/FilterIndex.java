@@ -31,8 +31,8 @@ public final class FilterIndex {
     private final EverywhereInterests everywhere = new EverywhereInterests();
     private final TopicCache topics;
     private final CurrentTopic name;
-    private final Removals removals;
-    private final Shares shares;
+    private final Tombstones removals;
+    private final SharedInterests shares;
 
     private final Routes routes = new Routes();
     private final NeighborhoodTable neighborhoods = new NeighborhoodTable(routes);
@@ -59,8 +59,8 @@ public final class FilterIndex {
      * @param lives whether an edge was heard of lately; within a group, edges that were are preferred
      */
     public FilterIndex(int maxRemovals, long topicCacheBytes, Predicate<EdgeId> lives) {
-        this.shares = new Shares(lives);
-        this.removals = new Removals(maxRemovals);
+        this.shares = new SharedInterests(lives);
+        this.removals = new Tombstones(maxRemovals);
         this.topics = new TopicCache(filters, topicCacheBytes);
         this.name = new CurrentTopic(filters, topics);
     }
@@ -246,7 +246,7 @@ public final class FilterIndex {
      *     and forth between two edges
      * @param out filled with the answer: one edge, or none if the group has no members any more
      */
-    public void lookupOther(byte[] entity, Interest tried, int times, Matches out) {
+    public void lookupForReroute(byte[] entity, Interest tried, int times, Matches out) {
         out.begin(edges, edgeCodes.size());
         shares.addOther(tried.group(), Rendezvous.weight(Rendezvous.hash(entity), times), tried.edge(), out);
     }

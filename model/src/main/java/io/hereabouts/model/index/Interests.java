@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interests of neighborhoods except {@linkplain Shares shared} ones, each with the version of its last write.
+ * The interests of neighborhoods except {@linkplain SharedInterests shared} ones, each with the version of its last write.
  * Nearly always a neighborhood has just one interest: that is in {@link Routes}, and only its version is here. Not
  * thread-safe.
  */
@@ -52,7 +52,7 @@ final class Interests {
             return false;
         }
         long[] stamps = stamps(neighborhood);
-        if (Versions.isAfter(epoch, version, stamps[at], stamps[at + 1])) {
+        if (EpochVersions.isAfter(epoch, version, stamps[at], stamps[at + 1])) {
             stamps[at] = epoch;
             stamps[at + 1] = version;
         }
@@ -88,7 +88,7 @@ final class Interests {
     boolean isRemovable(int neighborhood, long interest, long epoch, long version) {
         int at = find(neighborhood, interest);
         long[] stamps = stamps(neighborhood);
-        return !Versions.isAfter(stamps[at], stamps[at + 1], epoch, version);
+        return !EpochVersions.isAfter(stamps[at], stamps[at + 1], epoch, version);
     }
 
     /** Removes an interest that is there. */

@@ -14,7 +14,7 @@ final class Routes {
     /** Several interests: ask {@link Interests}. */
     static final long SEVERAL = -2;
 
-    /** Shared interests, and perhaps others: ask {@link Shares} and {@link Interests}. */
+    /** Shared interests, and perhaps others: ask {@link SharedInterests} and {@link Interests}. */
     static final long SHARED = -3;
 
     /** (handle, interest) by code; an interest is a filter in the high half and an edge in the low one. */

@@ -38,14 +38,14 @@ final class Slices {
     boolean isAfter(int neighborhood, long epoch, long version) {
         byte[] slice = slices[neighborhood];
         at = 0;
-        return slice != null && Versions.isAfter(next(slice), next(slice), epoch, version);
+        return slice != null && EpochVersions.isAfter(next(slice), next(slice), epoch, version);
     }
 
     /** Whether a slice of this version would replace what is there, if anything is. */
     boolean isOlder(int neighborhood, long epoch, long version) {
         byte[] slice = slices[neighborhood];
         at = 0;
-        return slice == null || Versions.isAfter(epoch, version, next(slice), next(slice));
+        return slice == null || EpochVersions.isAfter(epoch, version, next(slice), next(slice));
     }
 
     /** The entities' codes, ascending; none if there is no slice. */

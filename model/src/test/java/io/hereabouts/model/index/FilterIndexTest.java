@@ -85,7 +85,7 @@ class FilterIndexTest {
             Set<String> had = new HashSet<>(Set.of("e1"));
             String at = "e1";
             for (int times = 1; times <= 16; times++) {
-                index.lookupOther(utf8("entity-" + entity), shared(at), times, matches);
+                index.lookupForReroute(utf8("entity-" + entity), shared(at), times, matches);
                 at = only();
                 had.add(at);
             }
@@ -98,7 +98,7 @@ class FilterIndexTest {
     }
 
     private String handedOn(FilterIndex index, String by) {
-        index.lookupOther(utf8("entity-1"), shared(by), 1, matches);
+        index.lookupForReroute(utf8("entity-1"), shared(by), 1, matches);
         return only();
     }
 

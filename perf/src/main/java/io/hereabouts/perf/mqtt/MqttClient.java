@@ -14,7 +14,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.perf.MeasurementException;
 import io.hereabouts.replay.mqtt.MqttAddress;
-import io.hereabouts.replay.mqtt.Reasons;
+import io.hereabouts.replay.mqtt.MqttFailures;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -159,7 +159,7 @@ public final class MqttClient implements AutoCloseable {
                 "SUBSCRIBE " + topicFilter,
                 client.subscribe(subscribe)
                         .thenApply(ack -> new Answer(System.nanoTime() - begin, null))
-                        .exceptionally(e -> new Answer(System.nanoTime() - begin, Reasons.of(e))));
+                        .exceptionally(e -> new Answer(System.nanoTime() - begin, MqttFailures.of(e))));
     }
 
     /** Publishes; completes with whether the broker took it, for QoS 0 whether it was sent. */

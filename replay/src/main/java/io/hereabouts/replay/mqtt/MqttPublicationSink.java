@@ -125,7 +125,7 @@ public final class MqttPublicationSink implements PublicationSink {
         try {
             client.connect().get(patience.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new SinkFailedException("cannot connect to " + edge + ": " + Reasons.of(e), e);
+            throw new SinkFailedException("cannot connect to " + edge + ": " + MqttFailures.of(e), e);
         } catch (TimeoutException e) {
             throw new SinkFailedException("cannot connect to " + edge + ": no answer in time", e);
         }
@@ -152,8 +152,8 @@ public final class MqttPublicationSink implements PublicationSink {
         if (!connected || closing || context.getSource() == MqttDisconnectSource.USER) {
             return;
         }
-        String reason = Reasons.of(context.getCause());
-        if (!Reasons.passes(context.getCause())) {
+        String reason = MqttFailures.of(context.getCause());
+        if (!MqttFailures.passes(context.getCause())) {
             fail(edge + " has disconnected: " + reason, context.getCause());
             return;
         }
@@ -203,7 +203,7 @@ public final class MqttPublicationSink implements PublicationSink {
             acknowledged.incrementAndGet();
         } else if (error instanceof Mqtt5PubAckException ack
                 && ack.getMqttMessage().getReasonCode() != Mqtt5PubAckReasonCode.QUOTA_EXCEEDED) {
-            refused.merge(Reasons.code(ack.getMqttMessage().getReasonCode()), 1L, Long::sum);
+            refused.merge(MqttFailures.code(ack.getMqttMessage().getReasonCode()), 1L, Long::sum);
             long count = refusals.incrementAndGet();
             if (count <= LOGGED) {
                 LOG.warn(
@@ -211,11 +211,11 @@ public final class MqttPublicationSink implements PublicationSink {
                         edge,
                         publication.getTopic(),
                         entity,
-                        Reasons.of(error),
+                        MqttFailures.of(error),
                         count == LOGGED ? "; further ones are only counted" : "");
             }
         } else {
-            fail(edge + " did not take a publication about " + entity + ": " + Reasons.of(error), error);
+            fail(edge + " did not take a publication about " + entity + ": " + MqttFailures.of(error), error);
         }
         progressed();
         room.release();

@@ -196,7 +196,7 @@ class KafkaReplayIT {
                  "time": {"columns": ["tag", "stunde"], "format": "dd.MM.yyyy H", "zone": "Europe/Berlin"}}""");
         try (ReplayKafka kafka = new ReplayKafka()) {
             ReplayReport report = kafka.replay(ReplayConfig.of(List.of(made), mapping), 100);
-            assertThat(report.remarks()).isEqualTo(Map.of("overlap_earlier", 2L, "overlap_later", 1L));
+            assertThat(report.warnings()).isEqualTo(Map.of("overlap_earlier", 2L, "overlap_later", 1L));
             Map<String, String> found = new TreeMap<>();
             for (ConsumerRecord<byte[], byte[]> record : kafka.read()) {
                 Publication publication = Framing.decode(record.value(), Publication.class);

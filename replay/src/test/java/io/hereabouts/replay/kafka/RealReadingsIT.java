@@ -52,7 +52,7 @@ class RealReadingsIT {
             ReplayReport report = kafka.replay(ReplayConfig.of(List.of(data), mapping), 10_000);
             System.out.println("Berlin, March 2024: " + report);
             assertThat(report.bad()).isZero();
-            assertThat(report.remarks()).isEqualTo(Map.of("gap_shifted", 146L));
+            assertThat(report.warnings()).isEqualTo(Map.of("gap_shifted", 146L));
             assertThat(report.acknowledged()).isEqualTo(rows).isGreaterThan(100_000);
 
             Map<String, Integer> found = new TreeMap<>();
@@ -100,7 +100,7 @@ class RealReadingsIT {
         try (ReplayKafka kafka = new ReplayKafka()) {
             ReplayReport report = kafka.replay(config, 1_000);
             System.out.println("Berlin, 31 March 2024: " + report);
-            assertThat(report.remarks()).isEqualTo(Map.of("gap_shifted", 146L));
+            assertThat(report.warnings()).isEqualTo(Map.of("gap_shifted", 146L));
             assertThat(report.bad()).isZero();
             assertThat(report.took()).isBetween(Duration.ofSeconds(5), Duration.ofMinutes(2));
 
@@ -132,7 +132,7 @@ class RealReadingsIT {
             ReplayReport report = kafka.replay(ReplayConfig.of(List.of(data), mapping), 10_000);
             System.out.println("Berlin counts, October 2024: " + report);
             assertThat(report.bad()).isZero();
-            assertThat(report.remarks()).isEqualTo(Map.of("overlap_earlier", 18L, "overlap_later", 18L));
+            assertThat(report.warnings()).isEqualTo(Map.of("overlap_earlier", 18L, "overlap_later", 18L));
             Set<String> times = new HashSet<>();
             for (ConsumerRecord<byte[], byte[]> record : kafka.read()) {
                 times.add(new String(record.key(), StandardCharsets.UTF_8)

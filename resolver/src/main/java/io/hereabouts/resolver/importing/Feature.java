@@ -13,9 +13,9 @@ public sealed interface Feature {
      * A physical entity.
      *
      * @param repaired what was wrong with its geometry before it was repaired, in words, or null if nothing was
-     * @param repeated true if an earlier feature of the file had the same id; this one replaces it
+     * @param duplicate true if an earlier feature of the file had the same id; this one replaces it
      */
-    record Entity(String position, PhysicalEntity entity, @Nullable String repaired, boolean repeated)
+    record Entity(String position, PhysicalEntity entity, @Nullable String repaired, boolean duplicate)
             implements Feature {}
 
     /**

@@ -4,7 +4,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.resolver.importing.ImportRules.RepeatedIds;
+import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
@@ -21,7 +21,7 @@ public final class FeatureReader implements Closeable {
 
     private final RawFeature.Source source;
     private final ImportRules rules;
-    private final SeenIds seen = new SeenIds();
+    private final IdHashSet seen = new IdHashSet();
     private final boolean idsAreUnique;
 
     /** Reads what the source gives, by these rules. */
@@ -73,21 +73,21 @@ public final class FeatureReader implements Closeable {
         if (repaired != null && !rules.repair()) {
             return bad(raw, id, repaired.reason());
         }
-        AdmittedGeometry admitted = AdmittedGeometry.of(geometry, rules.repair());
+        ValidatedGeometry admitted = ValidatedGeometry.of(geometry, rules.repair());
         PhysicalEntity entity = new PhysicalEntity(
                 EntityId.of(id),
                 admitted.geometry(),
                 new TreeSet<>(categories),
                 new EntityProperties(rules.ids().others(raw.properties())));
-        boolean repeated = !idsAreUnique && !seen.add(id);
-        if (repeated && rules.repeatedIds() == RepeatedIds.FIRST_WINS) {
+        boolean duplicate = !idsAreUnique && !seen.add(id);
+        if (duplicate && rules.duplicateIds() == DuplicateIds.FIRST_WINS) {
             return new Feature.Skipped(raw.position(), id, "id was there before");
         }
-        if (repeated && rules.repeatedIds() == RepeatedIds.REFUSE) {
+        if (duplicate && rules.duplicateIds() == DuplicateIds.REFUSE) {
             return bad(raw, id, "id was there before");
         }
         return new Feature.Entity(
-                raw.position(), entity, repaired == null ? admitted.repaired() : repaired.reason(), repeated);
+                raw.position(), entity, repaired == null ? admitted.repaired() : repaired.reason(), duplicate);
     }
 
     private static Feature.Bad bad(RawFeature raw, @Nullable String id, String reason) {

@@ -5,18 +5,18 @@ package io.hereabouts.resolver.importing;
  *
  * @param ids where an entity's id comes from
  * @param categories where its categories come from
- * @param repeatedIds what a second feature with the same id means
+ * @param duplicateIds what a second feature with the same id means
  * @param repair whether invalid geometries are mended, as far as possible, and not refused
  */
-public record ImportRules(IdRule ids, CategoryRule categories, RepeatedIds repeatedIds, boolean repair) {
+public record ImportRules(IdRule ids, CategoryRule categories, DuplicateIds duplicateIds, boolean repair) {
 
     /** Without repairs. */
-    public ImportRules(IdRule ids, CategoryRule categories, RepeatedIds repeatedIds) {
-        this(ids, categories, repeatedIds, false);
+    public ImportRules(IdRule ids, CategoryRule categories, DuplicateIds duplicateIds) {
+        this(ids, categories, duplicateIds, false);
     }
 
     /** What a second feature with the same id in a file means. */
-    public enum RepeatedIds {
+    public enum DuplicateIds {
         /** It is read as well and replaces the first. */
         LAST_WINS,
         /** It is skipped. */

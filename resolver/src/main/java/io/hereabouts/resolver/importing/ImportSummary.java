@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * What became of the features of one or more files. An entity of several categories counts in each. Immutable.
  *
  * @param entities read; one that is there twice counts twice
- * @param repeated entities whose id an earlier one of their file had, which they replace
+ * @param duplicates entities whose id an earlier one of their file had, which they replace
  * @param repaired entities whose geometry was mended
  * @param bad features that were wrong
  * @param incomplete how many of the bad ones refer to something that is not in the file
@@ -18,7 +18,7 @@ import java.util.TreeMap;
  */
 public record ImportSummary(
         long entities,
-        long repeated,
+        long duplicates,
         long repaired,
         long bad,
         long incomplete,
@@ -34,7 +34,7 @@ public record ImportSummary(
 
         private final Map<String, Long> byCategory = new TreeMap<>();
         private long entities;
-        private long repeated;
+        private long duplicates;
         private long repaired;
         private long bad;
         private long incomplete;
@@ -44,7 +44,7 @@ public record ImportSummary(
         public void add(Feature feature) {
             if (feature instanceof Feature.Entity read) {
                 entities++;
-                repeated += read.repeated() ? 1 : 0;
+                duplicates += read.duplicate() ? 1 : 0;
                 repaired += read.repaired() == null ? 0 : 1;
                 for (Category category : read.entity().categories()) {
                     byCategory.merge(category.path(), 1L, Long::sum);
@@ -59,7 +59,7 @@ public record ImportSummary(
 
         /** The counts so far. */
         public ImportSummary summary() {
-            return new ImportSummary(entities, repeated, repaired, bad, incomplete, skipped, byCategory);
+            return new ImportSummary(entities, duplicates, repaired, bad, incomplete, skipped, byCategory);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.kafka;
 
+import io.hereabouts.resolver.world.feed.WholeTopic;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 

@@ -5,6 +5,7 @@ import io.hereabouts.resolver.filters.FilterInventory;
 import io.hereabouts.resolver.filters.FilterReader;
 import io.hereabouts.resolver.filters.FilterRegistry;
 import io.hereabouts.resolver.kafka.ResolverLoop.Owned;
+import io.hereabouts.resolver.world.feed.WholeTopic;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.Map;
 import java.util.Set;

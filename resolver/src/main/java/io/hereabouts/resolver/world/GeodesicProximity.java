@@ -34,17 +34,17 @@ final class GeodesicProximity {
     private static final double LONGEST_FLAT = 1_000_000;
 
     private final Envelope box;
-    private final List<Edge> edges;
+    private final List<Segment> edges;
     private @Nullable STRtree index;
 
     GeodesicProximity(Geometry geometry) {
         this.box = geometry.getEnvelopeInternal();
-        this.edges = Edge.of(geometry);
+        this.edges = Segment.of(geometry);
     }
 
     boolean isWithin(Geometry other, double metres) {
         List<Envelope> around = NearBoxes.around(box, metres);
-        for (Edge edge : Edge.of(other)) {
+        for (Segment edge : Segment.of(other)) {
             Envelope itsBox = edge.box();
             if (around.stream().anyMatch(itsBox::intersects)) {
                 for (Envelope near : NearBoxes.around(itsBox, metres)) {
@@ -57,16 +57,16 @@ final class GeodesicProximity {
         return false;
     }
 
-    private boolean isWithin(Edge other, Envelope near, double metres) {
+    private boolean isWithin(Segment other, Envelope near, double metres) {
         if (edges.size() > FEW) {
             for (Object mine : index().query(near)) {
-                if (isWithin(other, (Edge) mine, metres)) {
+                if (isWithin(other, (Segment) mine, metres)) {
                     return true;
                 }
             }
             return false;
         }
-        for (Edge mine : edges) {
+        for (Segment mine : edges) {
             if (near.intersects(mine.box()) && isWithin(other, mine, metres)) {
                 return true;
             }
@@ -74,7 +74,7 @@ final class GeodesicProximity {
         return false;
     }
 
-    private static boolean isWithin(Edge a, Edge b, double metres) {
+    private static boolean isWithin(Segment a, Segment b, double metres) {
         if (isFlat(a, metres) && isFlat(b, metres)) {
             return isAnEndWithin(a, b, metres);
         }
@@ -94,7 +94,7 @@ final class GeodesicProximity {
                 : isWithin(a, b.firstHalf(), metres) || isWithin(a, b.secondHalf(), metres);
     }
 
-    private static boolean isFlat(Edge edge, double metres) {
+    private static boolean isFlat(Segment edge, double metres) {
         double allowed = (0.001 + 1e-6 * metres) / 4;
         return edge.rise() <= (edge.mostNorthOrSouth() > NEAR_POLE ? allowed : Math.max(MOST_RISE, allowed))
                 && edge.length() <= LONGEST_FLAT;
@@ -104,14 +104,14 @@ final class GeodesicProximity {
      * Whether an end of one edge is near enough to the other edge. An end that two edges of a geometry share is looked
      * at once.
      */
-    private static boolean isAnEndWithin(Edge a, Edge b, double metres) {
+    private static boolean isAnEndWithin(Segment a, Segment b, double metres) {
         return isWithin(a.lon1(), a.lat1(), b, metres)
                 || isWithin(b.lon1(), b.lat1(), a, metres)
                 || (a.last() && isWithin(a.lon2(), a.lat2(), b, metres))
                 || (b.last() && isWithin(b.lon2(), b.lat2(), a, metres));
     }
 
-    private static boolean isWithin(double lon, double lat, Edge edge, double metres) {
+    private static boolean isWithin(double lon, double lat, Segment edge, double metres) {
         return new GeodesicPoint(lon, lat).isWithin(edge.lon1(), edge.lat1(), edge.lon2(), edge.lat2(), metres);
     }
 

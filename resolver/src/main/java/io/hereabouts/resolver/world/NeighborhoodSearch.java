@@ -40,7 +40,7 @@ public final class NeighborhoodSearch {
      * @throws UnresolvableException if a reference is unknown and to be refused, or a limit is exceeded
      */
     public <X extends Exception> Resolution in(WorldView<X> world) throws X, UnresolvableException {
-        HeldGeometries held = new HeldGeometries();
+        ReferenceGeometries held = new ReferenceGeometries();
         List<List<EntityId>> found = new ArrayList<>();
         List<Footprint.Reach> reaches = new ArrayList<>();
         Set<EntityId> unknown = new HashSet<>();

@@ -22,7 +22,7 @@ final class PreparedReference {
 
     private final Geometry geometry;
     private @Nullable RelateNG topology;
-    private @Nullable Outline outline;
+    private @Nullable BoundaryIndex outline;
     private @Nullable GeodesicProximity proximity;
 
     PreparedReference(Geometry geometry) {
@@ -114,9 +114,9 @@ final class PreparedReference {
         return out.toString();
     }
 
-    private Outline outline() {
+    private BoundaryIndex outline() {
         if (outline == null) {
-            outline = new Outline(geometry);
+            outline = new BoundaryIndex(geometry);
         }
         return outline;
     }

@@ -8,7 +8,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.importing.CategoryRule;
 import io.hereabouts.resolver.importing.IdRule;
 import io.hereabouts.resolver.importing.ImportRules;
-import io.hereabouts.resolver.importing.ImportRules.RepeatedIds;
+import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.resolver.importing.ReadFile;
 import io.hereabouts.resolver.importing.manifest.FileFormats;
 import io.hereabouts.resolver.world.WorldStatistics;
@@ -30,7 +30,7 @@ import org.locationtech.jts.io.WKTReader;
 final class GeoJsonExportTest {
 
     private static final ImportRules AGAIN =
-            new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("categories", ""), RepeatedIds.REFUSE);
+            new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("categories", ""), DuplicateIds.REFUSE);
     private static final List<PhysicalEntity> ENTITIES = List.of(
             entity("a\"\\ß\uD83D\uDEB2", "POINT (13.44879485 -1e-7)", "k/l", "m"),
             entity("b", "LINESTRING (0.1 0.2, 0.30000000000000004 -89.99999999999999)", "k"),

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.GeometryRules;
-import io.hereabouts.resolver.importing.ImportRules.RepeatedIds;
+import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.testkit.city.RealCity;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +69,7 @@ final class RealGeometriesTest {
             Files.writeString(file, text.replace("\"properties\": { }", "\"id\": \"area\""));
         }
         ImportRules rules = new ImportRules(
-                IdRule.ofFeature(), CategoryRule.constant(Category.of("k")), RepeatedIds.LAST_WINS, repair);
+                IdRule.ofFeature(), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS, repair);
         return ReadFile.of(new GeoJsonFile(file, rules));
     }
 }

@@ -3,7 +3,7 @@ package io.hereabouts.resolver.importing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.entity.Category;
-import io.hereabouts.resolver.importing.ImportRules.RepeatedIds;
+import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.resolver.importing.manifest.FileFormats;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SequenceAndWktTest {
 
     private static final ImportRules RULES =
-            new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("is", ""), RepeatedIds.LAST_WINS);
+            new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("is", ""), DuplicateIds.LAST_WINS);
 
     @TempDir
     private Path folder;
@@ -108,7 +108,7 @@ final class SequenceAndWktTest {
                 g;
                 """);
         ImportRules rules = new ImportRules(
-                IdRule.ofProperty("name"), CategoryRule.constant(Category.of("k")), RepeatedIds.LAST_WINS);
+                IdRule.ofProperty("name"), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
         CsvLayout layout = CsvLayout.of(new CsvLayout.Wkt("shape")).separatedBy(';');
         ReadFile read = ReadFile.of(new CsvFile(file, layout, rules));
         assertThat(read.text("a")).isEqualTo("[k] POLYGON ((0 0, 2 0, 2 2, 0 0))");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.resolver.importing.ImportRules.RepeatedIds;
+import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.resolver.importing.manifest.WorldManifest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class WorldFilesTest {
 
     private static final ImportRules FEATURE_ID =
-            new ImportRules(IdRule.ofFeature(), CategoryRule.constant(Category.of("k")), RepeatedIds.LAST_WINS);
+            new ImportRules(IdRule.ofFeature(), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
 
     @TempDir
     private Path folder;
@@ -113,7 +113,7 @@ final class WorldFilesTest {
     @Test
     void shouldWriteNumbersWithoutAnExponent() throws Exception {
         ImportRules rules =
-                new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("kind", "zone"), RepeatedIds.REFUSE);
+                new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("kind", "zone"), DuplicateIds.REFUSE);
         String members =
                 """
                 "id": 12345678.0, "properties": {"kind": 5.0, "small": 0.0001, "list": [1e7, 2], "beyond": 1e999}""";
@@ -131,7 +131,7 @@ final class WorldFilesTest {
         ImportRules rules = new ImportRules(
                 IdRule.ofProperty("key").withPrefix("zone/"),
                 CategoryRule.ofProperty("kind", "zone"),
-                RepeatedIds.REFUSE);
+                DuplicateIds.REFUSE);
         List<Feature> features = read(geoJson(
                 rules,
                 collection(String.join(
@@ -168,7 +168,7 @@ final class WorldFilesTest {
                 d6;x;13,5;52,6""";
         Files.write(file, text.replace("\n", "\r\n").getBytes(StandardCharsets.ISO_8859_1));
         ImportRules rules = new ImportRules(
-                IdRule.ofProperty("name"), CategoryRule.constant(Category.of("detector")), RepeatedIds.FIRST_WINS);
+                IdRule.ofProperty("name"), CategoryRule.constant(Category.of("detector")), DuplicateIds.FIRST_WINS);
         CsvLayout layout = CsvLayout.of("länge", "breite")
                 .separatedBy(';')
                 .withDecimalComma()
@@ -198,7 +198,7 @@ final class WorldFilesTest {
         Path file = folder.resolve("bom.csv");
         Files.writeString(file, "\uFEFFlon,lat,id\n1,2,a\n");
         ImportRules rules = new ImportRules(
-                IdRule.ofProperty("id"), CategoryRule.constant(Category.of("k")), RepeatedIds.LAST_WINS);
+                IdRule.ofProperty("id"), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
         assertThat(entities(read(new CsvFile(file, CsvLayout.of("lon", "lat"), rules))))
                 .hasSize(1);
     }
@@ -210,7 +210,7 @@ final class WorldFilesTest {
                 {"files": [
                   {"file": "a.geojson.gz", "category": {"osm": true}},
                   {"file": "b.csv", "csv": {"lon": "x", "lat": "y", "separator": ";", "decimalComma": true,
-                   "encoding": "iso-8859-1"}, "id": {"property": "n", "prefix": "p/"}, "repeatedIds": "first", "repair": true,
+                   "encoding": "iso-8859-1"}, "id": {"property": "n", "prefix": "p/"}, "duplicateIds": "first", "repair": true,
                    "category": {"property": "c", "under": "u"}}]}
                 """,
                 folder);
@@ -219,7 +219,7 @@ final class WorldFilesTest {
         assertThat(csv.layout())
                 .isEqualTo(new CsvLayout(new CsvLayout.LonLat("x", "y"), ';', true, StandardCharsets.ISO_8859_1));
         assertThat(csv.rules().ids()).isEqualTo(new IdRule("n", "p/"));
-        assertThat(csv.rules().repeatedIds()).isEqualTo(RepeatedIds.FIRST_WINS);
+        assertThat(csv.rules().duplicateIds()).isEqualTo(DuplicateIds.FIRST_WINS);
         assertThat(csv.rules().repair()).isTrue();
     }
 
@@ -233,7 +233,7 @@ final class WorldFilesTest {
                 "{\"files\":[{\"file\":\"a\"}]} | $.files[0].category: missing",
                 "{\"files\":[{\"file\":\"a\",\"category\":{}}]} | $.files[0].category: expected one of",
                 "{\"files\":[{\"file\":\"a\",\"colour\":1}]} | $.files[0].colour: Unrecognized",
-                "{\"files\":[{\"file\":\"a\",\"category\":{\"osm\":true},\"repeatedIds\":\"x\"}]} | $.files[0].repeatedIds",
+                "{\"files\":[{\"file\":\"a\",\"category\":{\"osm\":true},\"duplicateIds\":\"x\"}]} | $.files[0].duplicateIds",
                 "{\"files\":[{\"file\":\"a\",\"category\":{\"osm\":true},\"csv\":{\"lon\":\"x\"}}]} | $.files[0].csv: expected lon and lat, or wkt",
                 "{\"files\":[{\"file\":\"a\",\"category\":{\"osmMapping\":\"none\"}}]} | $.files[0].category.osmMapping: ",
                 "{\"files\": | malformed JSON"

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
-import io.hereabouts.resolver.memory.InMemoryWorld;
 import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;

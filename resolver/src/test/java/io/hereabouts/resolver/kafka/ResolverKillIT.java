@@ -5,10 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.resolver.postgis.PostgisWorld;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.resolver.world.feed.WholeTopic;
+import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;

@@ -2,13 +2,13 @@ package io.hereabouts.resolver.kafka;
 
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
-import io.hereabouts.resolver.memory.InMemoryWorld;
-import io.hereabouts.resolver.postgis.PostgisConnection;
-import io.hereabouts.resolver.postgis.PostgisWorld;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.resolver.world.postgis.PostgisConnection;
+import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.postgis.TestPostgis;

@@ -11,6 +11,7 @@ import io.hereabouts.resolver.world.UnknownReferences;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.resolver.world.feed.WholeTopic;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Resolved;

@@ -8,7 +8,7 @@ import io.hereabouts.resolver.exporting.GeoJsonExport;
 import io.hereabouts.resolver.importing.CategoryRule;
 import io.hereabouts.resolver.importing.IdRule;
 import io.hereabouts.resolver.importing.ImportRules;
-import io.hereabouts.resolver.importing.ImportRules.RepeatedIds;
+import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.resolver.importing.ReadFile;
 import io.hereabouts.resolver.importing.manifest.FileFormats;
 import io.hereabouts.resolver.importing.osm.TestPbf;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 public abstract class ImportedWorldContract {
 
     private static final ImportRules RULES =
-            new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("categories", ""), RepeatedIds.LAST_WINS);
+            new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("categories", ""), DuplicateIds.LAST_WINS);
 
     @TempDir
     private Path folder;
@@ -161,7 +161,7 @@ public abstract class ImportedWorldContract {
         }
 
         long begin = System.nanoTime();
-        ImportRules rules = new ImportRules(IdRule.ofFeature(), CategoryRule.osmTags(), RepeatedIds.LAST_WINS);
+        ImportRules rules = new ImportRules(IdRule.ofFeature(), CategoryRule.osmTags(), DuplicateIds.LAST_WINS);
         world.apply(ChangeSet.upsert(
                 ReadFile.of(FileFormats.of(file, null, rules)).entities().values()));
 

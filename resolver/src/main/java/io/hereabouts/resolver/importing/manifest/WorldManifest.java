@@ -9,7 +9,7 @@ import io.hereabouts.resolver.importing.CategoryRule;
 import io.hereabouts.resolver.importing.CsvLayout;
 import io.hereabouts.resolver.importing.IdRule;
 import io.hereabouts.resolver.importing.ImportRules;
-import io.hereabouts.resolver.importing.ImportRules.RepeatedIds;
+import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.resolver.importing.OsmCategories;
 import io.hereabouts.resolver.importing.WorldFile;
 import java.io.IOException;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   {"file": "detectors.csv",
  *    "csv": {"lon": "x", "lat": "y", "separator": ";",       present: the file is CSV; a "wkt" column instead of lon and lat
  *            "decimalComma": true, "encoding": "ISO-8859-1"},
- *    "repeatedIds": "first",                                 or last (the default), or refuse
+ *    "duplicateIds": "first",                                 or last (the default), or refuse
  *    "repair": true,                                         mends invalid geometries
  *    "category": {"constant": "detector"}}]}
  * }</pre>
@@ -90,7 +90,7 @@ public final class WorldManifest {
             @Nullable Csv csv,
             @Nullable Id id,
             @Nullable Categories category,
-            @Nullable String repeatedIds,
+            @Nullable String duplicateIds,
             boolean repair) {
 
         WorldFile toFile(Path folder) {
@@ -102,7 +102,7 @@ public final class WorldManifest {
                 ImportRules rules = new ImportRules(
                         id == null ? IdRule.ofFeature() : new IdRule(id.property, orEmpty(id.prefix)),
                         categories(path, folder),
-                        repeated(repeatedIds == null ? "last" : repeatedIds),
+                        duplicate(duplicateIds == null ? "last" : duplicateIds),
                         repair);
                 return FileFormats.of(path, csv == null ? null : csv.toLayout(), rules);
             } catch (IOException e) {
@@ -120,13 +120,13 @@ public final class WorldManifest {
             throw new IllegalArgumentException("category: missing");
         }
 
-        private static RepeatedIds repeated(String word) {
+        private static DuplicateIds duplicate(String word) {
             return switch (word) {
-                case "last" -> RepeatedIds.LAST_WINS;
-                case "first" -> RepeatedIds.FIRST_WINS;
-                case "refuse" -> RepeatedIds.REFUSE;
+                case "last" -> DuplicateIds.LAST_WINS;
+                case "first" -> DuplicateIds.FIRST_WINS;
+                case "refuse" -> DuplicateIds.REFUSE;
                 default ->
-                    throw new IllegalArgumentException("repeatedIds: expected last, first or refuse, found " + word);
+                    throw new IllegalArgumentException("duplicateIds: expected last, first or refuse, found " + word);
             };
         }
     }

@@ -9,7 +9,7 @@ import io.hereabouts.resolver.importing.CategoryRule;
 import io.hereabouts.resolver.importing.GeoJsonFile;
 import io.hereabouts.resolver.importing.IdRule;
 import io.hereabouts.resolver.importing.ImportRules;
-import io.hereabouts.resolver.importing.ImportRules.RepeatedIds;
+import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.resolver.importing.ReadFile;
 import io.hereabouts.testkit.city.RealCity;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class BerlinPbfTest {
     private static final double TOLERANCE = 1e-7;
 
     private static final ImportRules OSM =
-            new ImportRules(IdRule.ofFeature(), CategoryRule.osmTags(), RepeatedIds.LAST_WINS);
+            new ImportRules(IdRule.ofFeature(), CategoryRule.osmTags(), DuplicateIds.LAST_WINS);
 
     @Test
     void shouldReadWhatOsmiumReads() throws Exception {

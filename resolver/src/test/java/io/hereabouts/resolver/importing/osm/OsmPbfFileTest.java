@@ -12,7 +12,7 @@ import io.hereabouts.resolver.importing.Feature;
 import io.hereabouts.resolver.importing.FeatureReader;
 import io.hereabouts.resolver.importing.IdRule;
 import io.hereabouts.resolver.importing.ImportRules;
-import io.hereabouts.resolver.importing.ImportRules.RepeatedIds;
+import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.resolver.importing.ReadFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ import org.locationtech.jts.io.WKTReader;
 final class OsmPbfFileTest {
 
     private static final ImportRules OSM =
-            new ImportRules(IdRule.ofFeature(), CategoryRule.osmTags(), RepeatedIds.LAST_WINS);
+            new ImportRules(IdRule.ofFeature(), CategoryRule.osmTags(), DuplicateIds.LAST_WINS);
     private static final String[] SQUARES = {
         // 1 to 4: a square of 10; 11 to 14: one of 2 inside it; 21 to 24: one of 2 beside that; 31 to 34: one of 1 in
         // 11 to 14
@@ -187,7 +187,7 @@ final class OsmPbfFileTest {
         }
         assertThat(read().problems()).singleElement().asString().startsWith("relation/100: Self-intersection at 5.0 ");
 
-        ImportRules repairing = new ImportRules(OSM.ids(), OSM.categories(), OSM.repeatedIds(), true);
+        ImportRules repairing = new ImportRules(OSM.ids(), OSM.categories(), OSM.duplicateIds(), true);
         ReadFile repaired = ReadFile.of(new OsmPbfFile(file, repairing));
         assertThat(repaired.entity("relation/100").geometry().getArea()).isCloseTo(area, within(1e-6));
     }

@@ -1,0 +1,96 @@
+package io.hereabouts.replay;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts what becomes of lines and tells of what is wrong with them. Metrics: {@code hereabouts.replay.sent},
+ * {@code hereabouts.replay.bad.lines} with tag {@code reason}, {@code hereabouts.replay.warnings} with tag {@code kind}.
+ * Not thread-safe.
+ */
+final class ReplayCounters implements RowReader.Listener {
+
+    private final ReplayProgress progress;
+    private final @Nullable RejectFile rejects;
+    private final MeterRegistry metrics;
+    private final Counter sentCounter;
+    private final Map<String, Long> badLines = new TreeMap<>();
+    private final Map<String, Long> warnings = new TreeMap<>();
+    private long lines;
+    private long outside;
+    private long sent;
+    private long firstEvent = Long.MAX_VALUE;
+    private long lastEvent = Long.MIN_VALUE;
+
+    ReplayCounters(ReplayProgress progress, @Nullable RejectFile rejects, MeterRegistry metrics) {
+        this.progress = progress;
+        this.rejects = rejects;
+        this.metrics = metrics;
+        this.sentCounter = metrics.counter("hereabouts.replay.sent");
+    }
+
+    @Override
+    public void line() {
+        lines++;
+    }
+
+    @Override
+    public void outside() {
+        outside++;
+    }
+
+    @Override
+    public void badLine(Path file, Charset encoding, long line, BadLineException why, byte[] text) throws IOException {
+        String reason = why.kind().tag();
+        badLines.merge(reason, 1L, Long::sum);
+        metrics.counter("hereabouts.replay.bad.lines", "reason", reason).increment();
+        String detail = String.valueOf(why.getMessage());
+        if (rejects != null) {
+            rejects.add(file, encoding, line, why.kind(), detail, text);
+        }
+        progress.badLine(file, line, detail);
+    }
+
+    @Override
+    public void warning(Path file, long line, RowWarning warning) {
+        warnings.merge(warning.tag(), 1L, Long::sum);
+        metrics.counter("hereabouts.replay.warnings", "kind", warning.tag()).increment();
+        progress.warning(file, line, warning);
+    }
+
+    /** Whether an event time is earlier than one that was sent. */
+    boolean isOutOfOrder(long eventTime) {
+        return eventTime < lastEvent;
+    }
+
+    void sent(long eventTime) {
+        firstEvent = Math.min(firstEvent, eventTime);
+        lastEvent = Math.max(lastEvent, eventTime);
+        sent++;
+        sentCounter.increment();
+        progress.sent(sent, eventTime);
+    }
+
+    ReplayReport report(PublicationSink sink, long pausesCut, Duration took) {
+        return new ReplayReport(
+                lines,
+                badLines,
+                outside,
+                sent,
+                sink.acknowledged(),
+                sink.refused(),
+                warnings,
+                pausesCut,
+                sent == 0 ? null : Instant.ofEpochMilli(firstEvent),
+                sent == 0 ? null : Instant.ofEpochMilli(lastEvent),
+                took);
+    }
+}

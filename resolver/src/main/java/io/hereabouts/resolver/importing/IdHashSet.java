@@ -1,0 +1,71 @@
+package io.hereabouts.resolver.importing;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/**
+ * Knows which ids were there before, in 16 to 32 bytes for each, however long it is. Only 64 bits of its SHA-256 are
+ * kept, so among ten million ids two are taken for the same with a probability of 3·10⁻⁶. For one thread.
+ */
+final class IdHashSet {
+
+    private final MessageDigest sha256;
+    /** Open addressing, at most half full; 0 is an empty place. */
+    private long[] places = new long[1024];
+
+    private int size;
+
+    IdHashSet() {
+        try {
+            sha256 = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    /** False if the id was there before. */
+    boolean add(String id) {
+        long hash = hash(id);
+        int at = placeOf(hash);
+        if (places[at] != 0) {
+            return false;
+        }
+        places[at] = hash;
+        if (++size > places.length / 2) {
+            grow();
+        }
+        return true;
+    }
+
+    boolean contains(String id) {
+        return places[placeOf(hash(id))] != 0;
+    }
+
+    private long hash(String id) {
+        long hash = ByteBuffer.wrap(sha256.digest(id.getBytes(StandardCharsets.UTF_8)))
+                .getLong();
+        return hash == 0 ? 1 : hash;
+    }
+
+    /** Where it is, or the empty place where it would be. */
+    private int placeOf(long hash) {
+        int mask = places.length - 1;
+        int at = (int) hash & mask;
+        while (places[at] != 0 && places[at] != hash) {
+            at = (at + 1) & mask;
+        }
+        return at;
+    }
+
+    private void grow() {
+        long[] before = places;
+        places = new long[2 * before.length];
+        for (long hash : before) {
+            if (hash != 0) {
+                places[placeOf(hash)] = hash;
+            }
+        }
+    }
+}

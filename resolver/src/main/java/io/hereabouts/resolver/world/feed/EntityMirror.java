@@ -1,0 +1,106 @@
+package io.hereabouts.resolver.world.feed;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.resolver.world.postgis.EntityReplica;
+import io.hereabouts.resolver.world.postgis.PostgisWorld;
+import io.hereabouts.schemas.avro.Entity;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.function.LongConsumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * Copies the ids and categories of a world in PostGIS to the Kafka topic {@code entities}, so that edges know them,
+ * too. The database compares both, and only the difference is written. So doing it again, also after a crash, costs a
+ * scan and repairs what is missing. For one thread.
+ */
+public final class EntityMirror implements EntityReplica {
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue topics;
+    private final EntityWriter writer;
+    private long upserted;
+    private long deleted;
+
+    private EntityMirror(KafkaConnection kafka, TopicCatalogue topics, EntityWriter writer) {
+        this.kafka = kafka;
+        this.topics = topics;
+        this.writer = writer;
+    }
+
+    /**
+     * What was written.
+     *
+     * @param upserted entities that were new or had other categories
+     * @param deleted entities that the world no longer has
+     */
+    public record Difference(long upserted, long deleted) {}
+
+    /**
+     * Brings the topic in line with the world; returns when Kafka has acknowledged all of it.
+     *
+     * @param progress told how many records Kafka has acknowledged, on another thread
+     * @throws org.apache.kafka.common.KafkaException if something could not be written
+     */
+    public static Difference sync(
+            KafkaConnection kafka, TopicCatalogue topics, PostgisWorld world, LongConsumer progress)
+            throws WorldUnavailableException {
+        try (EntityWriter writer = new EntityWriter(kafka, topics, world.version(), progress)) {
+            EntityMirror mirror = new EntityMirror(kafka, topics, writer);
+            world.correct(mirror);
+            writer.flush();
+            return new Difference(mirror.upserted, mirror.deleted);
+        }
+    }
+
+    @Override
+    public void read(Records records) {
+        upserted = 0;
+        deleted = 0;
+        // what was written before the connection was lost is to be read again
+        writer.flush();
+        try (WholeTopic entities = new WholeTopic(
+                kafka.consumer("hereabouts-entities-mirror"),
+                WholeTopic.partitions(topics.entities(), topics.entityPartitions()))) {
+            entities.readToEnd(record -> note(record, records), () -> false);
+        }
+    }
+
+    @Override
+    public void upsert(EntityId id, SortedSet<Category> categories) {
+        writer.upsert(id, categories);
+        upserted++;
+    }
+
+    @Override
+    public void delete(EntityId id) {
+        writer.delete(id);
+        deleted++;
+    }
+
+    private static void note(ConsumerRecord<byte[], byte[]> record, Records records) {
+        if (record.key() != null && !Keys.isProbe(record.key())) {
+            records.add(
+                    new String(record.key(), StandardCharsets.UTF_8),
+                    record.value() == null ? null : categories(record.value()));
+        }
+    }
+
+    /** The categories in a record; none if it cannot be read or has a geometry, so that it is written anew. */
+    private static List<String> categories(byte[] value) {
+        try {
+            Entity entity = Framing.decode(value, Entity.class);
+            return entity.getGeometry() == null ? entity.getCategories() : List.of();
+        } catch (UndecodableException e) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.hereabouts.resolver.world.memory;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.Deadline;
+import io.hereabouts.resolver.world.MissingEntities;
+import io.hereabouts.resolver.world.NeighborhoodSearch;
+import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.UnknownReferences;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldChange;
+import io.hereabouts.resolver.world.WorldModel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * A world in memory. It is never unavailable, but forgets everything when the process ends, so whoever feeds it has to
+ * keep the entities. Thread-safe; a resolution works on the snapshot that was the newest when it began.
+ */
+public final class InMemoryWorld implements WorldModel {
+
+    private static final int REMEMBERED = 200_000;
+
+    private final ResolutionLimits limits;
+    private final LongSupplier nanoTime;
+    private final ChangeHistory history = new ChangeHistory(REMEMBERED);
+    private volatile Snapshot newest = Snapshot.EMPTY;
+
+    public InMemoryWorld(ResolutionLimits limits) {
+        this(limits, System::nanoTime);
+    }
+
+    InMemoryWorld(ResolutionLimits limits, LongSupplier nanoTime) {
+        this.limits = limits;
+        this.nanoTime = nanoTime;
+    }
+
+    @Override
+    public Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown)
+            throws UnresolvableException {
+        return new NeighborhoodSearch(descriptor, unknown, limits, new Deadline(limits, nanoTime)).in(newest);
+    }
+
+    @Override
+    public long version() {
+        return newest.version();
+    }
+
+    @Override
+    public MissingEntities missing(Set<EntityId> ids) {
+        Snapshot world = newest;
+        return new MissingEntities(
+                world.version(),
+                ids.stream().filter(id -> world.entity(id) == null).collect(Collectors.toSet()));
+    }
+
+    @Override
+    public Optional<PhysicalEntity> entity(EntityId id) {
+        return Optional.ofNullable(newest.entity(id));
+    }
+
+    @Override
+    public long scan(Consumer<PhysicalEntity> each) {
+        Snapshot world = newest;
+        world.entities().forEach(each);
+        return world.version();
+    }
+
+    @Override
+    public List<WorldChange> awaitChanges(long since, Duration atMost) throws InterruptedException {
+        return history.await(since, atMost);
+    }
+
+    @Override
+    public synchronized long apply(ChangeSet changes) {
+        return changes.isEmpty() ? newest.version() : become(changes, newest.version() + 1);
+    }
+
+    /**
+     * Like {@link #apply}, for changes that were numbered elsewhere. This world knows nothing of what was before the
+     * first one.
+     *
+     * @param version later than the world's, unless there are no changes
+     */
+    public synchronized long apply(ChangeSet changes, long version) {
+        long before = newest.version();
+        if (version < before || (version == before && !changes.isEmpty())) {
+            throw new IllegalArgumentException("version is " + version + ", the world is at " + before + " already");
+        }
+        if (version > before) {
+            become(changes, version);
+            if (before == 0) {
+                history.begin(version);
+            }
+        }
+        return version;
+    }
+
+    private long become(ChangeSet changes, long version) {
+        Snapshot before = newest;
+        newest = before.with(changes, version);
+        history.add(WorldChange.of(version, touched(changes, before)));
+        return version;
+    }
+
+    private static List<WorldChange.Touched> touched(ChangeSet changes, Snapshot before) {
+        List<WorldChange.Touched> touched = new ArrayList<>(changes.size());
+        changes.upserts().forEach((id, now) -> {
+            PhysicalEntity old = before.entity(id);
+            // no neighborhood depends on properties
+            if (old == null || !now.with(old.properties()).equals(old)) {
+                touched.add(WorldChange.Touched.between(id, old, now));
+            }
+        });
+        for (EntityId id : changes.deletes()) {
+            PhysicalEntity old = before.entity(id);
+            if (old != null) {
+                touched.add(WorldChange.Touched.between(id, old, null));
+            }
+        }
+        return touched;
+    }
+
+    @Override
+    public void close() {
+        newest = Snapshot.EMPTY;
+    }
+}

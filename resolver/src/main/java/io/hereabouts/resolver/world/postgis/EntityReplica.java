@@ -1,0 +1,29 @@
+package io.hereabouts.resolver.world.postgis;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import java.util.List;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A copy of the ids and categories of the world's entities in another place. It is told where it differs from the
+ * world.
+ */
+public interface EntityReplica {
+
+    /** Takes the records of a copy; of several with the same id the last one counts. */
+    interface Records {
+        /** @param categories paths in their order; null: the entity was deleted */
+        void add(String id, @Nullable List<String> categories);
+    }
+
+    /** Hands over all records. Called again, as the first call, if the connection to the database was lost. */
+    void read(Records records);
+
+    /** The copy misses the entity, or has it with other categories. */
+    void upsert(EntityId id, SortedSet<Category> categories);
+
+    /** The copy has an entity that the world does not have. */
+    void delete(EntityId id);
+}

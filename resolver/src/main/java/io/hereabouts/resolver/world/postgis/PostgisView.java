@@ -1,0 +1,226 @@
+package io.hereabouts.resolver.world.postgis;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.Reference;
+import io.hereabouts.model.neighborhood.Stage;
+import io.hereabouts.resolver.world.Deadline;
+import io.hereabouts.resolver.world.Locality;
+import io.hereabouts.resolver.world.NeighborhoodSearch;
+import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldView;
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.Geometry;
+
+/**
+ * The world as one resolution reads it on one connection. To end a transaction costs a round trip, as much as a small
+ * resolution, so there is none at first: each statement says which version it has seen. If two differ, or one has so many
+ * rows that they need a cursor, the resolution begins again in a transaction. For one thread.
+ */
+final class PostgisView implements WorldView<SQLException> {
+
+    /** Without a cursor the driver holds all rows of a statement: some 10 MB of streets, 100 MB at worst. */
+    static final int MOST_ROWS = 50_000;
+
+    private static final int FETCHED_ROWS = 10_000;
+    private static final int LARGE_AT_A_TIME = 32;
+    private static final long UNKNOWN = -1;
+
+    /** @param wkb null if it is large, or was not asked for */
+    @SuppressWarnings("ArrayRecordComponent") // rows are never compared
+    private record Row(EntityId id, byte @Nullable [] wkb) {}
+
+    private interface RowSink {
+        void accept(Row row) throws UnresolvableException;
+    }
+
+    /** The answer to a call of {@link #near} that is yet to come. */
+    private record Ahead(Stage stage, List<Row> rows) {}
+
+    /** What was read so far is void. Like a serialization failure, it asks for the work to be done again. */
+    private static final class TransactionNeeded extends SQLException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private final Connection connection;
+    private final Deadline deadline;
+    private final int mostRows;
+    private final Set<EntityId> large = new LinkedHashSet<>();
+    private long version = UNKNOWN;
+    private @Nullable Ahead ahead;
+
+    private PostgisView(Connection connection, Deadline deadline, int mostRows) {
+        this.connection = connection;
+        this.deadline = deadline;
+        this.mostRows = mostRows;
+    }
+
+    /**
+     * Runs a search in one version of the world.
+     *
+     * @param connection in auto-commit mode and at REPEATABLE READ; may be in a transaction afterwards
+     * @param mostRows of a statement without a cursor
+     */
+    static Resolution resolve(NeighborhoodSearch search, Connection connection, Deadline deadline, int mostRows)
+            throws SQLException, UnresolvableException {
+        try {
+            return search.in(new PostgisView(connection, deadline, mostRows));
+        } catch (TransactionNeeded e) {
+            connection.setAutoCommit(false);
+            return search.in(new PostgisView(connection, deadline, mostRows));
+        }
+    }
+
+    /** Most stages relate to one entity: its candidates come in the same round trip. */
+    @Override
+    public void named(Stage stage, Sink each) throws SQLException, UnresolvableException {
+        List<EntityId> ids = stage.named();
+        if (!connection.getAutoCommit() || !isAtOneEntity(stage)) {
+            entities(ids, each);
+            return;
+        }
+        EntityId reference = ids.get(0);
+        List<Row> candidates = new ArrayList<>();
+        run(CandidateQuery.entityAndNear(reference, stage), row -> {
+            if (row.id.equals(reference)) {
+                each.accept(reference, geometry(row));
+            } else {
+                candidates.add(row);
+            }
+        });
+        ahead = new Ahead(stage, candidates);
+    }
+
+    private static boolean isAtOneEntity(Stage stage) {
+        Locality locality = Locality.of(stage.where());
+        return stage.from().isEmpty()
+                && stage.references().size() == 1
+                && stage.references().get(0) instanceof Reference.ToEntity
+                && locality.bounded()
+                && locality.metres() == 0;
+    }
+
+    @Override
+    public void near(Stage stage, List<Envelope> boxes, Sink each) throws SQLException, UnresolvableException {
+        if (ahead != null && ahead.stage.equals(stage)) {
+            for (Row row : ahead.rows) {
+                propose(row, each);
+            }
+        } else if (!boxes.isEmpty()) {
+            run(CandidateQuery.near(stage, boxes), row -> propose(row, each));
+        }
+        ahead = null;
+        proposeLarge(each);
+    }
+
+    @Override
+    public void all(List<Category> categories, Sink each) throws SQLException, UnresolvableException {
+        run(CandidateQuery.all(categories), row -> propose(row, each));
+        proposeLarge(each);
+    }
+
+    @Override
+    public void ids(List<Category> categories, Consumer<EntityId> each) throws SQLException, UnresolvableException {
+        run(CandidateQuery.ids(categories), row -> each.accept(row.id));
+    }
+
+    @Override
+    public long version() {
+        return version;
+    }
+
+    private void propose(Row row, Sink each) throws UnresolvableException {
+        if (row.wkb == null) {
+            large.add(row.id);
+        } else {
+            each.accept(row.id, geometry(row));
+        }
+    }
+
+    private void proposeLarge(Sink each) throws SQLException, UnresolvableException {
+        entities(List.copyOf(large), each);
+        large.clear();
+    }
+
+    private void entities(List<EntityId> ids, Sink each) throws SQLException, UnresolvableException {
+        for (int from = 0; from < ids.size(); from += LARGE_AT_A_TIME) {
+            List<EntityId> some = ids.subList(from, Math.min(ids.size(), from + LARGE_AT_A_TIME));
+            run(CandidateQuery.entities(some), row -> each.accept(row.id, geometry(row)));
+        }
+    }
+
+    private static Geometry geometry(Row row) {
+        return Wkb.read(Objects.requireNonNull(row.wkb));
+    }
+
+    private void run(CandidateQuery select, RowSink each) throws SQLException, UnresolvableException {
+        boolean cursor = !connection.getAutoCommit();
+        try (PreparedStatement statement = connection.prepareStatement(
+                select.text(),
+                cursor ? ResultSet.TYPE_FORWARD_ONLY : ResultSet.TYPE_SCROLL_INSENSITIVE,
+                ResultSet.CONCUR_READ_ONLY)) {
+            select.bind(statement);
+            limitTime(statement);
+            if (cursor) {
+                statement.setFetchSize(FETCHED_ROWS);
+            } else {
+                statement.setMaxRows(mostRows + 1);
+            }
+            try (ResultSet rows = statement.executeQuery()) {
+                if (!cursor) {
+                    requireWhole(rows);
+                }
+                read(rows, each);
+            }
+        }
+    }
+
+    /** A connection gives each statement the time of a whole resolution, which is near enough in its first second. */
+    private void limitTime(PreparedStatement statement) throws SQLException, UnresolvableException {
+        deadline.check();
+        if (deadline.spent().toSeconds() > 0) {
+            statement.setQueryTimeout((int) Math.max(0, deadline.left().toSeconds()) + 1);
+        }
+    }
+
+    private void requireWhole(ResultSet rows) throws SQLException {
+        if (rows.absolute(mostRows + 1)) {
+            throw new TransactionNeeded();
+        }
+        rows.beforeFirst();
+    }
+
+    private void read(ResultSet rows, RowSink each) throws SQLException, UnresolvableException {
+        for (long count = 1; rows.next(); count++) {
+            if (count % FETCHED_ROWS == 0) {
+                deadline.check();
+            }
+            String id = rows.getString(1);
+            if (id != null) {
+                each.accept(new Row(EntityId.of(id), rows.getBytes(2)));
+            } else {
+                requireSameVersion(ByteBuffer.wrap(rows.getBytes(2)).getLong());
+            }
+        }
+    }
+
+    private void requireSameVersion(long seen) throws TransactionNeeded {
+        if (version != UNKNOWN && version != seen) {
+            throw new TransactionNeeded();
+        }
+        version = seen;
+    }
+}

@@ -1,0 +1,109 @@
+package io.hereabouts.resolver.world.postgis;
+
+import io.hereabouts.model.entity.EntityId;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a copy of ids and categories with the world. That happens in a temporary table of the database, so this
+ * process holds only some thousand records at a time. For one thread.
+ */
+final class ReplicaReconciler implements EntityReplica.Records {
+
+    private static final int RECORDS_A_STATEMENT = 10_000;
+    private static final int FETCH = 1000;
+    private static final String TABLE =
+            "CREATE TEMPORARY TABLE copied (place bigint, id text COLLATE \"C\", categories text) ON COMMIT DROP";
+    private static final String INSERT = "INSERT INTO pg_temp.copied SELECT ? + place, id, categories"
+            + " FROM unnest(?::text[], ?::text[]) WITH ORDINALITY AS records (id, categories, place)";
+    private static final String DIFFERENCES = "SELECT e.id, e.categories, copy.id, copy.categories"
+            + " FROM hereabouts.entity e FULL JOIN"
+            + " (SELECT DISTINCT ON (id) id, categories FROM pg_temp.copied ORDER BY id, place DESC) copy"
+            + " ON copy.id = e.id WHERE array_to_string(e.categories, E'\\n') IS DISTINCT FROM copy.categories";
+
+    private final Connection connection;
+    private final List<String> ids = new ArrayList<>();
+    private final List<@Nullable String> categories = new ArrayList<>();
+    private long written;
+
+    ReplicaReconciler(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** Carries a failure of the database through the code of the copy. */
+    private static final class Failure extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final SQLException reason;
+
+        Failure(SQLException reason) {
+            super(reason);
+            this.reason = reason;
+        }
+    }
+
+    void run(EntityReplica copy) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(TABLE);
+        }
+        try {
+            copy.read(this);
+        } catch (Failure e) {
+            throw e.reason;
+        }
+        write();
+        try (PreparedStatement statement = connection.prepareStatement(DIFFERENCES)) {
+            statement.setFetchSize(FETCH);
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    tell(copy, rows);
+                }
+            }
+        }
+    }
+
+    private static void tell(EntityReplica copy, ResultSet row) throws SQLException {
+        String id = row.getString(1);
+        if (id == null) {
+            copy.delete(EntityId.of(row.getString(3)));
+            return;
+        }
+        var paths = PostgisWorld.categories(row.getArray(2));
+        // whoever writes SQL may have put them in another order, or twice
+        if (!paths.stream().map(c -> c.path()).collect(Collectors.joining("\n")).equals(row.getString(4))) {
+            copy.upsert(EntityId.of(id), paths);
+        }
+    }
+
+    @Override
+    public void add(String id, @Nullable List<String> paths) {
+        ids.add(id);
+        categories.add(paths == null ? null : String.join("\n", paths));
+        if (ids.size() == RECORDS_A_STATEMENT) {
+            try {
+                write();
+            } catch (SQLException e) {
+                throw new Failure(e);
+            }
+        }
+    }
+
+    private void write() throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
+            statement.setLong(1, written);
+            statement.setArray(2, connection.createArrayOf("text", ids.toArray()));
+            statement.setArray(3, connection.createArrayOf("text", categories.toArray()));
+            statement.executeUpdate();
+        }
+        written += ids.size();
+        ids.clear();
+        categories.clear();
+    }
+}
