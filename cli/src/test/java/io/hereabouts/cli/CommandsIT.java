@@ -9,7 +9,7 @@ import io.hereabouts.bridge.access.PasswordHash;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
-import io.hereabouts.testkit.process.EdgeKey;
+import io.hereabouts.testkit.process.EdgeKeystore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -54,14 +54,14 @@ class CommandsIT {
 
     private Path folder = Path.of("");
 
-    private EdgeKey key;
+    private EdgeKeystore key;
 
     private EmbeddedStack stack;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        key = EdgeKey.make(folder);
+        key = EdgeKeystore.make(folder);
         Path security =
                 Files.writeString(folder.resolve("security.yaml"), SECURITY.formatted(PasswordHash.of("secret")));
         Map<String, String> settings = new HashMap<>(key.settings());

@@ -20,7 +20,7 @@ final class DeliveryGaps implements Guarantee {
     private long longest;
 
     @Override
-    public String promise() {
+    public String description() {
         return "gaps are measured";
     }
 

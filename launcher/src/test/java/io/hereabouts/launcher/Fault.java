@@ -34,7 +34,7 @@ enum Fault {
         Duration happen(KafkaProcess kafka, RouterFleet routers, int victim, Round round) throws Exception {
             routers.line(victim).cut();
             round.awaitCalm();
-            routers.line(victim).mend();
+            routers.line(victim).restore();
             return Duration.ZERO;
         }
     },
@@ -43,9 +43,9 @@ enum Fault {
     SILENCE {
         @Override
         Duration happen(KafkaProcess kafka, RouterFleet routers, int victim, Round round) throws Exception {
-            routers.line(victim).silence();
+            routers.line(victim).blackhole();
             round.awaitCalm();
-            routers.line(victim).mend();
+            routers.line(victim).restore();
             return Duration.ZERO;
         }
     },

@@ -350,7 +350,7 @@ class GrowthIT {
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(delivered).hasValueGreaterThanOrEqualTo(expected.get()));
             guarantees.verify();
-            assertThat(duplicates.repeats()).isZero();
+            assertThat(duplicates.count()).isZero();
             await().atMost(PATIENCE).until(() -> shared.size() >= near.size());
             assertThat(shared.stream().sorted().toList())
                     .as("each to one member of the group")

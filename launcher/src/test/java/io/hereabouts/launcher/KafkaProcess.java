@@ -1,7 +1,7 @@
 package io.hereabouts.launcher;
 
 import io.hereabouts.launcher.kafka.KafkaMain;
-import io.hereabouts.testkit.process.CutableProxy;
+import io.hereabouts.testkit.process.FaultProxy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  */
 final class KafkaProcess implements AutoCloseable {
 
-    private final List<CutableProxy> lines = new ArrayList<>();
+    private final List<FaultProxy> lines = new ArrayList<>();
     private final Supplier<List<String>> before;
     private final List<String> command;
     private final int port;
@@ -52,7 +52,7 @@ final class KafkaProcess implements AutoCloseable {
                 String.valueOf(port)));
         for (int i = 0; i < lineCount; i++) {
             int listener = freePort();
-            CutableProxy line = CutableProxy.to("127.0.0.1", listener);
+            FaultProxy line = FaultProxy.to("127.0.0.1", listener);
             lines.add(line);
             command.add(String.valueOf(listener));
             command.add(String.valueOf(line.port()));
@@ -64,7 +64,7 @@ final class KafkaProcess implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    List<CutableProxy> lines() {
+    List<FaultProxy> lines() {
         return List.copyOf(lines);
     }
 
@@ -117,7 +117,7 @@ final class KafkaProcess implements AutoCloseable {
     @Override
     public void close() throws IOException {
         process.destroyForcibly();
-        for (CutableProxy line : lines) {
+        for (FaultProxy line : lines) {
             line.close();
         }
     }

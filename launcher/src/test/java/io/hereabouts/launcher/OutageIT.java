@@ -17,7 +17,7 @@ import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.postgis.TestPostgis;
-import io.hereabouts.testkit.process.CutableProxy;
+import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class OutageIT {
     @Test
     void shouldRefuseNewNeighborhoodsWhilePostgisIsAway() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
-        try (CutableProxy proxy = CutableProxy.to(database.host(), database.port())) {
+        try (FaultProxy proxy = FaultProxy.to(database.host(), database.port())) {
             StackSettings settings = settings(Map.of(
                     "kafka.port",
                     "0",
@@ -83,7 +83,7 @@ class OutageIT {
                                 stack.wiring().kafka(), stack.wiring().topics().filters()))
                         .isEqualTo(before));
 
-                proxy.mend();
+                proxy.restore();
                 await().atMost(Duration.ofMinutes(1))
                         .until(() -> client.subscribe("t/#", 1, CITY.twoStageDescriptor(), "two")
                                         .join()

@@ -23,7 +23,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
-import io.hereabouts.testkit.process.CutableProxy;
+import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -118,7 +118,7 @@ class ReplayMqttIT {
     void shouldSendAgainInOrderWhatALostConnectionLeftUnacknowledged() throws Exception {
         Received received = new Received();
         try (TestClient subscriber = TestClient.connect(stack.mqttPort(), "subscriber", received::add);
-                CutableProxy proxy = CutableProxy.to("127.0.0.1", stack.mqttPort());
+                FaultProxy proxy = FaultProxy.to("127.0.0.1", stack.mqttPort());
                 MqttPublicationSink sink = MqttPublicationSink.open(edge(proxy.port()), 200, Duration.ofSeconds(60))) {
             assertThat(subscriber.subscribe("cut", 1, null, null).join().refused())
                     .isFalse();
@@ -133,7 +133,7 @@ class ReplayMqttIT {
 
     @Test
     void shouldFailWithCountsWhenTheEdgeStaysAway() throws Exception {
-        try (CutableProxy proxy = CutableProxy.to("127.0.0.1", stack.mqttPort());
+        try (FaultProxy proxy = FaultProxy.to("127.0.0.1", stack.mqttPort());
                 MqttPublicationSink sink = MqttPublicationSink.open(edge(proxy.port()), 10, Duration.ofSeconds(2))) {
             ReplayFailedException e = catchThrowableOfType(
                     ReplayFailedException.class,
@@ -204,12 +204,12 @@ class ReplayMqttIT {
     /** Cuts the connection before a certain publication is sent. */
     private static final class Cutting implements PublicationSink {
         private final PublicationSink sink;
-        private final CutableProxy proxy;
+        private final FaultProxy proxy;
         private final int before;
         private final boolean mends;
         private int sent;
 
-        Cutting(PublicationSink sink, CutableProxy proxy, int before, boolean mends) {
+        Cutting(PublicationSink sink, FaultProxy proxy, int before, boolean mends) {
             this.sink = sink;
             this.proxy = proxy;
             this.before = before;
@@ -221,7 +221,7 @@ class ReplayMqttIT {
             if (++sent == before) {
                 proxy.cut();
                 if (mends) {
-                    proxy.mend();
+                    proxy.restore();
                 }
             }
             sink.send(entity, publication);

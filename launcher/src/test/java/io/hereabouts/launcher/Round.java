@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.testkit.city.CityClients;
-import io.hereabouts.testkit.guarantee.Books;
 import io.hereabouts.testkit.guarantee.Delivered;
+import io.hereabouts.testkit.guarantee.DeliveryAccounting;
 import io.hereabouts.testkit.guarantee.Guarantees;
-import io.hereabouts.testkit.guarantee.Missing;
 import io.hereabouts.testkit.guarantee.NoDeliveryOutsideFilter;
 import io.hereabouts.testkit.guarantee.NoDuplicateDelivery;
 import io.hereabouts.testkit.guarantee.NoLostDelivery;
+import io.hereabouts.testkit.guarantee.PendingDeliveries;
 import io.hereabouts.testkit.guarantee.PerEntityOrder;
 import io.hereabouts.testkit.oracle.Published;
 import java.time.Duration;
@@ -46,9 +46,9 @@ final class Round {
     private final int perSecond;
     private final Callable<Map<String, Long>> drops;
     private final Map<String, Long> dropsBefore;
-    private final Books books = new Books();
+    private final DeliveryAccounting books = new DeliveryAccounting();
     private final NoDuplicateDelivery duplicates = NoDuplicateDelivery.strict();
-    private final Missing missing = Missing.ofQos0();
+    private final PendingDeliveries missing = PendingDeliveries.ofQos0();
     private final DeliveryGaps gaps = new DeliveryGaps();
     private final Guarantees guarantees;
     private final AtomicInteger sent = new AtomicInteger();
@@ -65,24 +65,24 @@ final class Round {
      * @param sums of QoS 1 and of QoS 2
      * @param rate publications a second that were sent
      */
-    record Outcome(List<Books.Sums> sums, long repeats, double rate) {
+    record Outcome(List<DeliveryAccounting.Totals> sums, long repeats, double rate) {
         double fanOut() {
-            return all(Books.Sums::expected) / (double) all(Books.Sums::published);
+            return all(DeliveryAccounting.Totals::expected) / (double) all(DeliveryAccounting.Totals::published);
         }
 
         long doubtful() {
-            return all(Books.Sums::doubtful);
+            return all(DeliveryAccounting.Totals::inDoubt);
         }
 
         /** Everything that was to come has come. */
         void assertComplete() {
             assertThat(sums).allSatisfy(each -> {
-                assertThat(each.droppedInAll()).isZero();
+                assertThat(each.droppedTotal()).isZero();
                 assertThat(each.delivered()).isEqualTo(each.expected());
             });
         }
 
-        private long all(ToLongFunction<Books.Sums> figure) {
+        private long all(ToLongFunction<DeliveryAccounting.Totals> figure) {
             return sums.stream().mapToLong(figure).sum();
         }
     }
@@ -154,7 +154,7 @@ final class Round {
     }
 
     private void sample(long now) {
-        if (missing.isAnyFromBefore(now - LATE.toNanos())) {
+        if (missing.hasAnyOlderThan(now - LATE.toNanos())) {
             if (longestLate == 0 || now - lastLate > LATE.toNanos()) {
                 lateSince = now - LATE.toNanos();
             }
@@ -207,9 +207,9 @@ final class Round {
                 .isEmpty());
         Map<String, Long> dropped = new HashMap<>(drops.call());
         dropsBefore.forEach((reason, count) -> dropped.merge(reason, -count, Long::sum));
-        dropped.forEach((reason, count) -> books.droppedUnnamed(reason, 1, count));
+        dropped.forEach((reason, count) -> books.droppedByCount(reason, 1, count));
         guarantees.verify();
-        return new Outcome(List.of(books.sums(1), books.sums(2)), duplicates.repeats(), rate);
+        return new Outcome(List.of(books.totals(1), books.totals(2)), duplicates.count(), rate);
     }
 
     /** Publishes no more, whatever came of it. */

@@ -3,7 +3,7 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.testkit.process.CutableProxy;
+import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Http;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,17 +16,17 @@ final class RouterFleet implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private final List<CutableProxy> lines;
+    private final List<FaultProxy> lines;
     private final Map<String, String> settings;
     private final List<ComponentProcess> running = new ArrayList<>();
 
-    private RouterFleet(List<CutableProxy> lines, Map<String, String> settings) {
+    private RouterFleet(List<FaultProxy> lines, Map<String, String> settings) {
         this.lines = lines;
         this.settings = Map.copyOf(settings);
     }
 
     /** One router for each line; returns when all of them route. */
-    static RouterFleet start(List<CutableProxy> lines, Map<String, String> settings) throws Exception {
+    static RouterFleet start(List<FaultProxy> lines, Map<String, String> settings) throws Exception {
         RouterFleet fleet = new RouterFleet(lines, settings);
         try {
             for (int r = 0; r < lines.size(); r++) {
@@ -50,7 +50,7 @@ final class RouterFleet implements AutoCloseable {
         return running.size();
     }
 
-    CutableProxy line(int router) {
+    FaultProxy line(int router) {
         return lines.get(router);
     }
 

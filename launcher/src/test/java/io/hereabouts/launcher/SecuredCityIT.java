@@ -22,7 +22,7 @@ import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.oracle.Oracle;
-import io.hereabouts.testkit.process.EdgeKey;
+import io.hereabouts.testkit.process.EdgeKeystore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
@@ -54,13 +54,13 @@ class SecuredCityIT {
 
     private EmbeddedStack stack;
     private TokenIssuer issuer;
-    private EdgeKey key;
+    private EdgeKeystore key;
     private Path file = Path.of("");
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         issuer = TokenIssuer.start();
-        key = EdgeKey.make(folder);
+        key = EdgeKeystore.make(folder);
         file = Files.writeString(
                 folder.resolve("security.yaml"),
                 issuer.jwtSection()

@@ -17,7 +17,7 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
-import io.hereabouts.testkit.process.CutableProxy;
+import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -62,12 +62,12 @@ class SlowKafkaIT {
     private Rig rig;
 
     /** Everything but Kafka is behind the line. */
-    private record Rig(CutableProxy line, int port, Neighbor neighbor, Wiring wiring) {}
+    private record Rig(FaultProxy line, int port, Neighbor neighbor, Wiring wiring) {}
 
     @BeforeEach
     void start() throws Exception {
         KafkaProcess kafka = started.add(new KafkaProcess(folder.resolve("kafka"), 1));
-        CutableProxy line = kafka.lines().get(0);
+        FaultProxy line = kafka.lines().get(0);
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
@@ -87,7 +87,7 @@ class SlowKafkaIT {
 
     @AfterEach
     void stop() {
-        rig.line().mend();
+        rig.line().restore();
         started.close();
     }
 
@@ -95,7 +95,7 @@ class SlowKafkaIT {
     void shouldAcknowledgeLateAndDeliverEverythingWhileKafkaIsSlow() {
         Neighbor neighbor = rig.neighbor();
         TestClient publisher = started.add(TestClient.connect(rig.port(), "publisher", p -> {}));
-        rig.line().slow(BELOW_TIMEOUT);
+        rig.line().delay(BELOW_TIMEOUT);
 
         for (int i = 0; i < 3; i++) {
             long start = System.nanoTime();
@@ -121,7 +121,7 @@ class SlowKafkaIT {
     void shouldRouteOnWhereKafkaTakesSecondsToSayThatAnEdgeHasNoTopic() throws Exception {
         Interest interest = new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse("#"), EdgeId.of("gone"));
         // and the router has two questions
-        rig.line().slow(Duration.ofMillis(1_500));
+        rig.line().delay(Duration.ofMillis(1_500));
         try (KafkaProducer<byte[], byte[]> edge =
                 new KafkaProducer<>(rig.wiring().kafka().producer("gone"))) {
             edge.send(new ProducerRecord<>(
@@ -135,7 +135,7 @@ class SlowKafkaIT {
         await().atMost(SOON)
                 .until(() -> counted("hereabouts.router.dropped") + counted("hereabouts.router.threads.died") > 0);
         assertThat(counted("hereabouts.router.threads.died")).isZero();
-        rig.line().mend();
+        rig.line().restore();
         TestClient publisher = started.add(TestClient.connect(rig.port(), "publisher", p -> {}));
         assertThat(rig.neighbor().publish(publisher, "publisher").join()).isEqualTo(new Answer(0, ""));
         rig.neighbor().verify();
@@ -151,7 +151,7 @@ class SlowKafkaIT {
         TestClient flood = started.add(TestClient.connect(rig.port(), "flood", p -> {}));
         TestClient exact = started.add(TestClient.resuming(rig.port(), "exact"));
 
-        rig.line().slow(BEYOND_TIMEOUT);
+        rig.line().delay(BEYOND_TIMEOUT);
         long start = System.nanoTime();
         CompletableFuture<Answer> held = neighbor.publish(publisher, "publisher");
         CompletableFuture<Answer> once = neighbor.publish(exact, "exact", 2, 100);
@@ -175,7 +175,7 @@ class SlowKafkaIT {
         assertPlainGoesOn();
 
         int acknowledged = neighbor.acknowledged();
-        rig.line().mend();
+        rig.line().restore();
         await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
         TestClient next = started.add(TestClient.connect(rig.port(), "next", p -> {}));
         assertThat(neighbor.publish(next, "next").join()).isEqualTo(new Answer(0, ""));
@@ -208,7 +208,7 @@ class SlowKafkaIT {
         assertPlainGoesOn();
         assertThat(once).as("QoS 2 waits for Kafka").isNotDone();
 
-        rig.line().mend();
+        rig.line().restore();
         assertThat(once.join()).isEqualTo(new Answer(0, ""));
         await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
         TestClient next = started.add(TestClient.connect(rig.port(), "next", p -> {}));

@@ -20,7 +20,7 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
-import io.hereabouts.testkit.process.CutableProxy;
+import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,7 @@ final class TwoEdges implements AutoCloseable {
     final Edge east;
     final Edge west;
     /** The line between clients and east. */
-    final CutableProxy line;
+    final FaultProxy line;
 
     private final Started started = new Started();
     private final Path folder;
@@ -65,7 +65,7 @@ final class TwoEdges implements AutoCloseable {
                     Resolver.launch(ResolverConfig.withDefaults(kafka, TOPICS).withEdgeExpiry(EXPIRY), world, meters));
             east = started.add(edge("east", kafka));
             west = started.add(edge("west", kafka));
-            line = started.add(CutableProxy.to("127.0.0.1", east.port()));
+            line = started.add(FaultProxy.to("127.0.0.1", east.port()));
         } catch (Exception e) {
             started.close();
             throw e;

@@ -61,7 +61,7 @@ class WillIT {
     /** Somebody at the other edge whose neighborhood has the entity in it. */
     @BeforeEach
     void listen(TestInfo test) {
-        stack.line.mend();
+        stack.line.restore();
         topic = "wills/" + test.getDisplayName().replaceAll("[^A-Za-z]", "");
         heard = new CopyOnWriteArrayList<>();
         TestClient listener = ofTest.add(TestClient.connect(stack.west.port(), "listener", heard::add));
@@ -178,7 +178,7 @@ class WillIT {
                             .toList())
                     .contains("k=1", "k=2", "entity=" + TwoEdges.neighbor(), "neighborhood-id=here")
                     .doesNotContain("publication-id=forged");
-            stack.line.mend();
+            stack.line.restore();
             assertHeardOnly("gone");
             await().atMost(SOON).until(() -> plainly.contains("marker"));
             assertThat(plainly)
@@ -214,7 +214,7 @@ class WillIT {
                         .willPublish(will("silent", 0))
                         .build())
                 .join();
-        stack.line.silence();
+        stack.line.blackhole();
         await().atMost(SOON).untilAsserted(() -> assertThat(heard()).containsExactly("silent"));
         stack.line.cut();
     }
@@ -224,7 +224,7 @@ class WillIT {
         connect(stack.line.port(), "returns", will("returned", 3600), true, FOREVER);
         stack.line.cut();
         assertThat(keptFor("returns")).as("kept while it waits").hasSize(1);
-        stack.line.mend();
+        stack.line.restore();
         Mqtt5AsyncClient returned = TwoEdges.client(stack.line.port(), "returns");
         assertThat(returned.connect(Mqtt5Connect.builder()
                                 .cleanStart(false)
@@ -250,7 +250,7 @@ class WillIT {
         await().atMost(SOON).until(() -> heard().contains("before the new one"));
         anew.disconnect().join();
         assertNoneKept();
-        stack.line.mend();
+        stack.line.restore();
         assertHeardOnly("after the delay", "with the session", "before the new one");
     }
 
@@ -349,13 +349,13 @@ class WillIT {
             connect(stack.line.port(), "retains", retained("gone at " + qos, qos), true, 0);
             stack.line.cut();
             await().atMost(SOON).until(() -> heard().contains("gone at " + qos));
-            stack.line.mend();
+            stack.line.restore();
             assertRetained("gone at " + qos);
         }
         connect(stack.line.port(), "clears", retained("", MqttQos.AT_LEAST_ONCE), true, 0);
         stack.line.cut();
         await().atMost(SOON).until(() -> heard().contains(""));
-        stack.line.mend();
+        stack.line.restore();
         assertNothingRetained();
         assertNoneKept();
     }

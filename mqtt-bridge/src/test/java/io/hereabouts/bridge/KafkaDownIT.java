@@ -21,7 +21,7 @@ import io.hereabouts.bridge.SecuredStack.Guest;
 import io.hereabouts.bridge.publish.CarriedTopics;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.testkit.kafka.TestKafka;
-import io.hereabouts.testkit.process.CutableProxy;
+import io.hereabouts.testkit.process.FaultProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -129,8 +129,8 @@ class KafkaDownIT {
         failures.start();
         Logger logger = (Logger) LoggerFactory.getLogger(EdgeAccess.class);
         logger.addAppender(failures);
-        try (CutableProxy line =
-                        CutableProxy.to("localhost", Integer.parseInt(kafka.substring(kafka.lastIndexOf(':') + 1)));
+        try (FaultProxy line =
+                        FaultProxy.to("localhost", Integer.parseInt(kafka.substring(kafka.lastIndexOf(':') + 1)));
                 SecuredStack secured = new SecuredStack(
                         folder,
                         new EdgeStack(new KafkaConnection(
@@ -147,7 +147,7 @@ class KafkaDownIT {
             assertThat(failures.list).as("still waiting for Kafka").isEmpty();
             await().until(() -> !failures.list.isEmpty());
 
-            line.mend();
+            line.restore();
             try (Guest works = secured.guest(edge, "c2", "works")) {
                 works.mqtt.connect();
                 await().ignoreExceptions()

@@ -12,7 +12,7 @@ import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.city.SeededCity;
-import io.hereabouts.testkit.guarantee.Books;
+import io.hereabouts.testkit.guarantee.DeliveryAccounting;
 import io.hereabouts.testkit.guarantee.Guarantees;
 import io.hereabouts.testkit.guarantee.NoDeliveryOutsideFilter;
 import io.hereabouts.testkit.guarantee.NoDuplicateDelivery;
@@ -53,7 +53,7 @@ public final class Demo {
     private final MeterRegistry metrics;
     private final Consumer<String> print;
     private final List<DemoSubscriber> subscribers = new ArrayList<>();
-    private final Books books = new Books();
+    private final DeliveryAccounting books = new DeliveryAccounting();
     private final Semaphore arrivals = new Semaphore(0);
     private final AtomicLong published = new AtomicLong();
     private final Map<String, Long> expected = new TreeMap<>();
@@ -179,9 +179,9 @@ public final class Demo {
     private boolean report(Guarantees guarantees) {
         for (Counter counter :
                 metrics.find("hereabouts.edge.dropped").tag("qos", "1").counters()) {
-            books.droppedUnnamed(String.valueOf(counter.getId().getTag("reason")), 1, (long) counter.count());
+            books.droppedByCount(String.valueOf(counter.getId().getTag("reason")), 1, (long) counter.count());
         }
-        Books.Sums sums = books.sums(1);
+        DeliveryAccounting.Totals sums = books.totals(1);
         print.accept("");
         print.accept(String.format("%-12s %9s %9s %9s", "subscriber", "published", "expected", "delivered"));
         for (DemoSubscriber s : subscribers) {
@@ -192,7 +192,7 @@ public final class Demo {
                     expected.getOrDefault(s.subscription().client(), 0L),
                     s.delivered()));
         }
-        print.accept("dropped by reason: " + (sums.droppedInAll() == 0 ? "none" : sums));
+        print.accept("dropped by reason: " + (sums.droppedTotal() == 0 ? "none" : sums));
         List<String> violations = guarantees.violations();
         violations.forEach(print);
         print.accept(violations.isEmpty() ? "the books balance" : "the books do NOT balance");

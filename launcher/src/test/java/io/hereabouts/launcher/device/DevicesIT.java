@@ -13,8 +13,8 @@ import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.oracle.Oracle;
-import io.hereabouts.testkit.process.CutableProxy;
-import io.hereabouts.testkit.process.EdgeKey;
+import io.hereabouts.testkit.process.EdgeKeystore;
+import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ class DevicesIT {
 
     private EmbeddedStack stack;
     private TokenIssuer issuer;
-    private EdgeKey edgeKey;
+    private EdgeKeystore edgeKey;
     private String near;
     private String inside;
     private final List<Device> devices = new ArrayList<>();
@@ -87,7 +87,7 @@ class DevicesIT {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         issuer = TokenIssuer.start();
-        edgeKey = EdgeKey.make(folder);
+        edgeKey = EdgeKeystore.make(folder);
         near = DescriptorParser.onOneLine(CITY.oneStageDescriptor());
         inside = near().first();
         Path file = Files.writeString(
@@ -167,7 +167,7 @@ class DevicesIT {
         Device listener = device(client, client + "-listener");
         assertThat(listener.listen(door(client + "-listener"), wish(topic, 0, null)))
                 .isZero();
-        try (CutableProxy line = CutableProxy.to("localhost", port())) {
+        try (FaultProxy line = FaultProxy.to("localhost", port())) {
             Device lost = device(client, id);
             Door door = new Door(line.port(), edgeKey.certificate().toString(), issuer.token(id, "device"));
             assertThat(lost.listen(door, wish("devices/none", 0, message(topic, "gone", false))))

@@ -49,7 +49,7 @@ final class Chaos {
             case CUT -> {
                 stack.line(step.part().index()).cut();
                 TimeUnit.SECONDS.sleep(step.seconds());
-                stack.line(step.part().index()).mend();
+                stack.line(step.part().index()).restore();
             }
         }
     }

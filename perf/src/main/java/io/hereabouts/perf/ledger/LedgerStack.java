@@ -18,7 +18,7 @@ import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.postgis.PostgisMissingException;
 import io.hereabouts.testkit.postgis.PrivateCluster;
-import io.hereabouts.testkit.process.CutableProxy;
+import io.hereabouts.testkit.process.FaultProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -49,7 +49,7 @@ final class LedgerStack implements AutoCloseable {
 
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final Map<Part, Node> nodes = new HashMap<>();
-    private final List<CutableProxy> lines = new ArrayList<>();
+    private final List<FaultProxy> lines = new ArrayList<>();
     private @Nullable PrivateCluster postgis;
 
     private LedgerStack() {}
@@ -113,7 +113,7 @@ final class LedgerStack implements AutoCloseable {
             own.put("mqtt.port", String.valueOf(port));
             own.put("edge.id", "edge-" + e);
             part(Step.Kind.EDGE, e, Kind.EDGE, folder, own);
-            lines.add(keep(CutableProxy.to(LOOPBACK, port)));
+            lines.add(keep(FaultProxy.to(LOOPBACK, port)));
         }
     }
 
@@ -160,7 +160,7 @@ final class LedgerStack implements AutoCloseable {
     }
 
     /** The line between an edge and its clients. */
-    CutableProxy line(int edge) {
+    FaultProxy line(int edge) {
         return lines.get(edge);
     }
 

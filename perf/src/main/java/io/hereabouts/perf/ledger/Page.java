@@ -1,12 +1,12 @@
 package io.hereabouts.perf.ledger;
 
 import io.hereabouts.testkit.city.CityClients;
-import io.hereabouts.testkit.guarantee.Books;
 import io.hereabouts.testkit.guarantee.Delivered;
+import io.hereabouts.testkit.guarantee.DeliveryAccounting;
 import io.hereabouts.testkit.guarantee.Guarantees;
-import io.hereabouts.testkit.guarantee.Missing;
 import io.hereabouts.testkit.guarantee.NoDeliveryOutsideFilter;
 import io.hereabouts.testkit.guarantee.NoLostDelivery;
+import io.hereabouts.testkit.guarantee.PendingDeliveries;
 import io.hereabouts.testkit.guarantee.PerEntityOrder;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
@@ -25,8 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Page {
 
-    private final Books books = new Books();
-    private final Missing missing = Missing.ofQos1();
+    private final DeliveryAccounting books = new DeliveryAccounting();
+    private final PendingDeliveries missing = PendingDeliveries.ofQos1();
     private final NoLostDelivery lost = NoLostDelivery.ofQos1();
     private final NoDeliveryOutsideFilter outside = new NoDeliveryOutsideFilter();
     private final PerEntityOrder order = new PerEntityOrder();
@@ -84,7 +84,7 @@ final class Page {
 
     /** Whether a copy of QoS 1 or 2 is missing that was published before this time, as {@link System#nanoTime}. */
     boolean isLate(long nanos) {
-        return missing.isAnyFromBefore(nanos);
+        return missing.hasAnyOlderThan(nanos);
     }
 
     /** Whether no copy of QoS 1 or 2 is missing. */
@@ -103,7 +103,7 @@ final class Page {
     List<String> broken() {
         List<String> lines = new ArrayList<>();
         List.of(outside, order).forEach(promise -> promise.violations()
-                .forEach(line -> lines.add("BROKEN: " + promise.promise() + ": " + line)));
+                .forEach(line -> lines.add("BROKEN: " + promise.description() + ": " + line)));
         return lines;
     }
 
@@ -122,7 +122,7 @@ final class Page {
         List<Sheet> sheets = new ArrayList<>();
         for (int qos = 0; qos <= 2; qos++) {
             int of = qos;
-            Books.Sums sums = books.sums(qos);
+            DeliveryAccounting.Totals sums = books.totals(qos);
             Map<String, Long> reasons = new HashMap<>();
             counted.forEach((drop, count) -> {
                 // what Kafka did not take at QoS 1 and 2 its publisher was told, or is told nothing
@@ -133,7 +133,7 @@ final class Page {
             long absent = sums.expected() - sums.delivered();
             Drops drops = Drops.explain(
                     absent,
-                    qos == 0 ? silent.doubtful() : sums.doubtful(),
+                    qos == 0 ? silent.doubtful() : sums.inDoubt(),
                     qos == 0 ? silent.untold() : List.of(),
                     reasons);
             SortedMap<String, Long> dropped = new TreeMap<>(drops.dropped());
@@ -149,7 +149,7 @@ final class Page {
                     sums.delivered(),
                     dropped,
                     drops.overcounted(),
-                    sums.doubtful(),
+                    sums.inDoubt(),
                     new Sheet.Again(
                             repeats.marked(qos),
                             repeats.otherwise(qos, sentAgain::contains),

@@ -33,7 +33,7 @@ final class Silent implements Guarantee {
     private final Map<String, Open> open = new HashMap<>();
 
     @Override
-    public String promise() {
+    public String description() {
         return "QoS 0 comes, too";
     }
 

@@ -13,14 +13,14 @@ import java.util.function.IntUnaryOperator;
 /**
  * Clients of a city with overlapping neighborhoods around its zones, and what is published to them. Immutable.
  *
- * @param count how many, 1 to {@value #MOST}
+ * @param count how many, 1 to {@value #MAX_COUNT}
  * @param qos the QoS that the client of this number subscribes with
  * @param weight how much there is to deliver
  */
 public record CityClients(SeededCity city, int count, IntUnaryOperator qos, Weight weight) {
 
     /** So many clients there can be. */
-    public static final int MOST = 100;
+    public static final int MAX_COUNT = 100;
 
     private static final List<String> KINDS = List.of("speed", "count", "occupancy", "alarm");
     private static final int NEIGHBORHOODS_EACH = 4;
@@ -35,8 +35,8 @@ public record CityClients(SeededCity city, int count, IntUnaryOperator qos, Weig
     }
 
     public CityClients {
-        if (count < 1 || count > MOST) {
-            throw new IllegalArgumentException(count + " clients, expected 1 to " + MOST);
+        if (count < 1 || count > MAX_COUNT) {
+            throw new IllegalArgumentException(count + " clients, expected 1 to " + MAX_COUNT);
         }
     }
 

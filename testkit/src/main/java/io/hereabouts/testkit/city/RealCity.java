@@ -48,7 +48,7 @@ public final class RealCity {
     private RealCity() {}
 
     /**
-     * The folder of the data; empty if it is not here, and then a line {@code NOT RUN: real city (reason)} is printed.
+     * The directory of the data; empty if it is not here, and then a line {@code NOT RUN: real city (reason)} is printed.
      */
     public static Optional<Path> data() {
         return PublishedData.with("world", "real city");

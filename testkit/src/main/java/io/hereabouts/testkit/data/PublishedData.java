@@ -6,26 +6,26 @@ import java.util.Optional;
 
 /**
  * Published data sets. They are not part of this repository; the system property {@code hereabouts.data} names their
- * folder. No state.
+ * directory. No state.
  */
 public final class PublishedData {
 
-    /** System property with the folder of the data. */
+    /** System property with the directory of the data. */
     public static final String PROPERTY = "hereabouts.data";
 
     private PublishedData() {}
 
     /**
-     * The folder of all data if it holds the sub-folder {@code part}; else a line {@code NOT RUN: what (reason)} is
+     * The directory of all data if it holds the sub-directory {@code part}; else a line {@code NOT RUN: what (reason)} is
      * printed.
      */
     public static Optional<Path> with(String part, String what) {
-        String folder = System.getProperty(PROPERTY, "");
-        if (!folder.isEmpty() && Files.isDirectory(Path.of(folder, part))) {
-            return Optional.of(Path.of(folder));
+        String directory = System.getProperty(PROPERTY, "");
+        if (!directory.isEmpty() && Files.isDirectory(Path.of(directory, part))) {
+            return Optional.of(Path.of(directory));
         }
         System.out.println("NOT RUN: " + what + " ("
-                + (folder.isEmpty() ? "no system property " + PROPERTY : "no " + part + " in " + folder) + ")");
+                + (directory.isEmpty() ? "no system property " + PROPERTY : "no " + part + " in " + directory) + ")");
         return Optional.empty();
     }
 }

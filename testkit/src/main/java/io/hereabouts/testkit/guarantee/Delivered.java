@@ -6,7 +6,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * One message as it reached one client, before anybody drops repeats.
+ * One message as it reached one client, before anybody drops duplicates.
  *
  * @param publication id of the publication, see {@link io.hereabouts.testkit.oracle.Published#id()}
  * @param client client id of the subscriber

@@ -5,7 +5,7 @@ import io.hereabouts.testkit.oracle.Published;
 import java.util.List;
 
 /**
- * A promise of the system. Watches what happens and says at the end what was broken. All methods may be called from any
+ * A delivery guarantee: observes a run and reports its violations at the end. All methods may be called from any
  * thread; {@link #violations} is asked when nothing happens any more.
  *
  * <p>Order of calls: {@link #publishing} before the message is handed to the publisher's client, so that no delivery can
@@ -14,8 +14,8 @@ import java.util.List;
  */
 public interface Guarantee {
 
-    /** What is promised, in a few words. */
-    String promise();
+    /** What is guaranteed, in a few words. */
+    String description();
 
     /**
      * A publication is about to be sent.
@@ -27,15 +27,15 @@ public interface Guarantee {
     /** The publisher has its PUBACK or PUBREC with success, or for QoS 0 the message left. */
     default void acknowledged(String publication) {}
 
-    /** The publisher was told that the publication was not taken: it must not be delivered. */
+    /** The publisher got a failure reason code: it must not be delivered. */
     default void refused(String publication) {}
 
     /** A message reached a client. */
     default void delivered(Delivered delivery) {}
 
-    /** The system said that it dropped a client's copy. */
+    /** The system reported that it dropped a client's copy. */
     default void dropped(String publication, String client, String reason) {}
 
-    /** What was broken, a line each; empty if the promise held. */
+    /** One line for each violation; empty if the guarantee held. */
     List<String> violations();
 }

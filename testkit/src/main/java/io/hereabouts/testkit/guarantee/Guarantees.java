@@ -10,7 +10,7 @@ import java.util.function.Function;
 /** Several guarantees that watch the same run, fed with the oracle's expectations. Thread-safe. */
 public final class Guarantees {
 
-    /** So many lines of each broken promise are shown. */
+    /** Maximum number of lines shown for each violated guarantee. */
     private static final int SHOWN = 20;
 
     private final Function<Published, List<Expected>> expectations;
@@ -52,16 +52,16 @@ public final class Guarantees {
         guarantees.forEach(g -> g.dropped(publication, client, reason));
     }
 
-    /** What was broken, a line each, headed by the promise; empty if all held. */
+    /** One line for each violation, headed by the guarantee; empty if all held. */
     public List<String> violations() {
         List<String> lines = new ArrayList<>();
         for (Guarantee g : guarantees) {
-            List<String> broken = g.violations();
-            if (!broken.isEmpty()) {
-                lines.add("BROKEN: " + g.promise() + " (" + broken.size() + ")");
-                broken.stream().limit(SHOWN).forEach(line -> lines.add("  " + line));
-                if (broken.size() > SHOWN) {
-                    lines.add("  and " + (broken.size() - SHOWN) + " more");
+            List<String> violations = g.violations();
+            if (!violations.isEmpty()) {
+                lines.add("VIOLATED: " + g.description() + " (" + violations.size() + ")");
+                violations.stream().limit(SHOWN).forEach(line -> lines.add("  " + line));
+                if (violations.size() > SHOWN) {
+                    lines.add("  and " + (violations.size() - SHOWN) + " more");
                 }
             }
         }

@@ -17,18 +17,18 @@ public final class NoDeliveryOutsideFilter implements Guarantee {
 
     private final Set<String> published = new HashSet<>();
     private final Set<String> refused = new HashSet<>();
-    private final Map<Pair, Expected> expected = new HashMap<>();
+    private final Map<DeliveryKey, Expected> expected = new HashMap<>();
     private final List<Delivered> deliveries = new ArrayList<>();
 
     @Override
-    public String promise() {
+    public String description() {
         return "no delivery outside topic filter and neighborhood";
     }
 
     @Override
     public synchronized void publishing(Published publication, List<Expected> copies) {
         published.add(publication.id());
-        copies.forEach(e -> expected.put(new Pair(e.publication(), e.client()), e));
+        copies.forEach(e -> expected.put(new DeliveryKey(e.publication(), e.client()), e));
     }
 
     @Override
@@ -43,24 +43,24 @@ public final class NoDeliveryOutsideFilter implements Guarantee {
 
     @Override
     public synchronized List<String> violations() {
-        List<String> broken = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
         for (Delivered d : deliveries) {
-            Pair pair = new Pair(d.publication(), d.client());
-            Expected e = expected.get(pair);
+            DeliveryKey key = new DeliveryKey(d.publication(), d.client());
+            Expected e = expected.get(key);
             if (!published.contains(d.publication())) {
-                broken.add(pair + " came, and nobody published it");
+                violations.add(key + " came, and nobody published it");
             } else if (refused.contains(d.publication())) {
-                broken.add(pair + " came, and its publisher was told that it was refused");
+                violations.add(key + " came, and its publisher was told that it was refused");
             } else if (e == null) {
-                broken.add(pair + " came with neighborhoods " + d.neighborhoodIds()
+                violations.add(key + " came with neighborhoods " + d.neighborhoodIds()
                         + ", and no subscription of the client matches");
             } else if (!e.neighborhoodIds().equals(d.neighborhoodIds())) {
-                broken.add(
-                        pair + " came with neighborhoods " + d.neighborhoodIds() + ", expected " + e.neighborhoodIds());
+                violations.add(
+                        key + " came with neighborhoods " + d.neighborhoodIds() + ", expected " + e.neighborhoodIds());
             } else if (d.qos() > e.qos()) {
-                broken.add(pair + " came with QoS " + d.qos() + ", expected " + e.qos());
+                violations.add(key + " came with QoS " + d.qos() + ", expected " + e.qos());
             }
         }
-        return broken;
+        return violations;
     }
 }

@@ -5,44 +5,44 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** No client gets a publication twice; or, where a process was killed, not more than a bounded number of repeats. */
+/** No client gets a publication twice; or, where a process was killed, not more than a bounded number of duplicates. */
 public final class NoDuplicateDelivery implements Guarantee {
 
     private final long allowed;
-    private final Map<Pair, Integer> times = new HashMap<>();
+    private final Map<DeliveryKey, Integer> times = new HashMap<>();
 
     private NoDuplicateDelivery(long allowed) {
         this.allowed = allowed;
     }
 
-    /** Not a single repeat. */
+    /** Not a single duplicate. */
     public static NoDuplicateDelivery strict() {
         return new NoDuplicateDelivery(0);
     }
 
-    /** At most so many repeats, of all clients together. */
-    public static NoDuplicateDelivery allowing(long repeats) {
-        return new NoDuplicateDelivery(repeats);
+    /** At most so many duplicates, of all clients together. */
+    public static NoDuplicateDelivery allowing(long duplicates) {
+        return new NoDuplicateDelivery(duplicates);
     }
 
     @Override
-    public String promise() {
-        return allowed == 0 ? "no repeats" : "at most " + allowed + " repeats";
+    public String description() {
+        return allowed == 0 ? "no duplicates" : "at most " + allowed + " duplicates";
     }
 
     @Override
     public synchronized void delivered(Delivered delivery) {
-        times.merge(new Pair(delivery.publication(), delivery.client()), 1, Integer::sum);
+        times.merge(new DeliveryKey(delivery.publication(), delivery.client()), 1, Integer::sum);
     }
 
-    /** How many deliveries repeated an earlier one. */
-    public synchronized long repeats() {
+    /** The number of duplicates so far. */
+    public synchronized long count() {
         return times.values().stream().mapToLong(n -> n - 1).sum();
     }
 
     @Override
     public synchronized List<String> violations() {
-        if (repeats() <= allowed) {
+        if (count() <= allowed) {
             return List.of();
         }
         return times.entrySet().stream()

@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Every expected copy of an acknowledged publication was delivered at least once, or said to be dropped. Copies of QoS 0
- * are promised nothing one by one and are left to {@link Books}, unless asked for.
+ * Every expected copy of an acknowledged publication was delivered at least once, or reported as dropped. Copies of QoS 0
+ * have no guarantee one by one and are left to {@link DeliveryAccounting}, unless asked for.
  */
 public final class NoLostDelivery implements Guarantee {
 
     private final int lowestQos;
     private final Map<String, List<Expected>> expected = new HashMap<>();
     private final Set<String> acknowledged = new HashSet<>();
-    private final Set<Pair> accounted = new HashSet<>();
+    private final Set<DeliveryKey> accounted = new HashSet<>();
 
     private NoLostDelivery(int lowestQos) {
         this.lowestQos = lowestQos;
@@ -34,7 +34,7 @@ public final class NoLostDelivery implements Guarantee {
     }
 
     @Override
-    public String promise() {
+    public String description() {
         return "no acknowledged publication is lost";
     }
 
@@ -50,12 +50,12 @@ public final class NoLostDelivery implements Guarantee {
 
     @Override
     public synchronized void delivered(Delivered delivery) {
-        accounted.add(new Pair(delivery.publication(), delivery.client()));
+        accounted.add(new DeliveryKey(delivery.publication(), delivery.client()));
     }
 
     @Override
     public synchronized void dropped(String publication, String client, String reason) {
-        accounted.add(new Pair(publication, client));
+        accounted.add(new DeliveryKey(publication, client));
     }
 
     @Override
@@ -64,9 +64,9 @@ public final class NoLostDelivery implements Guarantee {
                 .sorted()
                 .flatMap(id -> expected.getOrDefault(id, List.of()).stream())
                 .filter(e -> e.qos() >= lowestQos)
-                .filter(e -> !accounted.contains(new Pair(e.publication(), e.client())))
-                .map(e -> new Pair(e.publication(), e.client()) + ", QoS " + e.qos() + ", neighborhoods "
-                        + e.neighborhoodIds() + ", was neither delivered nor said to be dropped")
+                .filter(e -> !accounted.contains(new DeliveryKey(e.publication(), e.client())))
+                .map(e -> new DeliveryKey(e.publication(), e.client()) + ", QoS " + e.qos() + ", neighborhoods "
+                        + e.neighborhoodIds() + ", was neither delivered nor reported as dropped")
                 .toList();
     }
 }

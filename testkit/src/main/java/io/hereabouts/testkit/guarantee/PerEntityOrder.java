@@ -12,52 +12,52 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Per entity, publisher and QoS, every client gets publications in the order they were published. Publications without
- * entity are ordered per topic name instead, as MQTT has it. Repeats are passed over: {@link NoDuplicateDelivery}
+ * entity are ordered per topic name instead, as MQTT has it. Duplicates are ignored: {@link NoDuplicateDelivery}
  * counts them.
  */
 public final class PerEntityOrder implements Guarantee {
 
-    private final Map<String, Place> places = new HashMap<>();
-    private final Set<Pair> seen = new HashSet<>();
-    private final Map<Stream, Place> last = new HashMap<>();
-    private final List<String> broken = new ArrayList<>();
+    private final Map<String, Position> positions = new HashMap<>();
+    private final Set<DeliveryKey> seen = new HashSet<>();
+    private final Map<Stream, Position> last = new HashMap<>();
+    private final List<String> violations = new ArrayList<>();
     private long next;
 
     @Override
-    public String promise() {
+    public String description() {
         return "per entity, publisher and QoS in publishing order";
     }
 
     @Override
     public synchronized void publishing(Published publication, List<Expected> expected) {
-        places.put(publication.id(), new Place(next++, publication));
+        positions.put(publication.id(), new Position(next++, publication));
     }
 
     @Override
     public synchronized void delivered(Delivered delivery) {
-        Place place = places.get(delivery.publication());
-        if (place == null || !seen.add(new Pair(delivery.publication(), delivery.client()))) {
+        Position position = positions.get(delivery.publication());
+        if (position == null || !seen.add(new DeliveryKey(delivery.publication(), delivery.client()))) {
             return;
         }
-        Published p = place.publication();
+        Published p = position.publication();
         Stream stream = new Stream(
                 delivery.client(), p.publisher(), p.qos(), p.entity(), p.entity() == null ? p.topic() : null);
-        Place before = last.get(stream);
-        if (before != null && before.number() > place.number()) {
-            broken.add("client " + delivery.client() + " got publication " + p.id() + " after "
+        Position before = last.get(stream);
+        if (before != null && before.number() > position.number()) {
+            violations.add("client " + delivery.client() + " got publication " + p.id() + " after "
                     + before.publication().id() + ", which " + p.publisher() + " published later"
                     + (p.entity() == null ? ", topic " + p.topic() : ", entity " + p.entity()) + ", QoS " + p.qos());
         } else {
-            last.put(stream, place);
+            last.put(stream, position);
         }
     }
 
     @Override
     public synchronized List<String> violations() {
-        return List.copyOf(broken);
+        return List.copyOf(violations);
     }
 
-    private record Place(long number, Published publication) {}
+    private record Position(long number, Published publication) {}
 
     private record Stream(String client, String publisher, int qos, @Nullable String entity, @Nullable String topic) {}
 }

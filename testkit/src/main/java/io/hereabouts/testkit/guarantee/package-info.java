@@ -1,4 +1,4 @@
-/** What the system promises, as objects that watch publishes and deliveries and speak up at the end. */
+/** Delivery guarantees as objects that observe publishes and deliveries and report violations at the end. */
 @NullMarked
 package io.hereabouts.testkit.guarantee;
 

@@ -1,9 +1,9 @@
 package io.hereabouts.testkit.postgis;
 
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -133,10 +133,10 @@ public final class PrivateCluster implements AutoCloseable {
     }
 
     /** Another process may take the free port before the server does: then the next one. */
-    private static int startServer(boolean root, Path bin, Path folder) throws IOException, PostgisMissingException {
+    private static int startServer(boolean root, Path bin, Path folder) throws PostgisMissingException {
         Command.Result result = new Command.Result(0, "");
         for (int attempt = 0; attempt < PORT_ATTEMPTS; attempt++) {
-            int port = freePort();
+            int port = Ports.free();
             result = startOn(root, bin, folder, port);
             if (result.exitCode() == 0) {
                 return port;
@@ -179,12 +179,6 @@ public final class PrivateCluster implements AutoCloseable {
                 .filter(c -> Files.isExecutable(c.resolve("initdb")) && Files.isExecutable(c.resolve("pg_ctl")))
                 .findFirst()
                 .orElseThrow(() -> new PostgisMissingException("no initdb in /usr/lib/postgresql/*/bin or the PATH"));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static void must(boolean root, Object... command) throws PostgisMissingException {

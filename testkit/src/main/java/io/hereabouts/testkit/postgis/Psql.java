@@ -1,5 +1,6 @@
 package io.hereabouts.testkit.postgis;
 
+import io.hereabouts.testkit.process.Command;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-/** Other processes and the lines to them, as an operator and a network treat them. */
+/** The process harness: child JVMs, signals, commands, network faults, and the HTTP endpoints of a process. */
 @NullMarked
 package io.hereabouts.testkit.process;
 

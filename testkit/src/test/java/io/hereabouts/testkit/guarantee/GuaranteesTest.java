@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Each guarantee is shown a run that keeps it and runs that break it. */
+/** Each guarantee is shown a run that satisfies it and runs that violate it. */
 class GuaranteesTest {
 
     private final Published p1 = new Published("p1", "pub", "t", "e", 1);
     private final Published p2 = new Published("p2", "pub", "t", "e", 1);
 
     @Test
-    void lostDeliveryShouldBeRed() {
+    void lostDeliveryShouldBeAViolation() {
         NoLostDelivery g = NoLostDelivery.ofQos1();
         publish(g, p1, copy("p1", "a", 1), copy("p1", "b", 1), copy("p1", "c", 0));
         g.delivered(delivery("p1", "a", 1));
@@ -40,7 +40,7 @@ class GuaranteesTest {
     }
 
     @Test
-    void lostQos0ShouldBeRedWhereAskedFor() {
+    void lostQos0ShouldBeAViolationWhereAskedFor() {
         NoLostDelivery g = NoLostDelivery.ofQos0();
         publish(g, p1, copy("p1", "c", 0));
         g.acknowledged("p1");
@@ -48,7 +48,7 @@ class GuaranteesTest {
     }
 
     @Test
-    void duplicateShouldBeRedBeyondWhatIsAllowed() {
+    void duplicateShouldBeAViolationBeyondWhatIsAllowed() {
         NoDuplicateDelivery strict = NoDuplicateDelivery.strict();
         NoDuplicateDelivery lenient = NoDuplicateDelivery.allowing(1);
         for (NoDuplicateDelivery g : List.of(strict, lenient)) {
@@ -60,12 +60,12 @@ class GuaranteesTest {
         assertThat(strict.violations()).containsExactly("publication p1 for client a came 2 times");
         assertThat(lenient.violations()).isEmpty();
         lenient.delivered(delivery("p1", "a", 1));
-        assertThat(lenient.repeats()).isEqualTo(2);
+        assertThat(lenient.count()).isEqualTo(2);
         assertThat(lenient.violations()).isNotEmpty();
     }
 
     @Test
-    void wrongOrderShouldBeRedPerEntityPublisherAndQos() {
+    void wrongOrderShouldBeAViolationPerEntityPublisherAndQos() {
         PerEntityOrder g = new PerEntityOrder();
         publish(g, p1);
         publish(g, p2);
@@ -75,7 +75,7 @@ class GuaranteesTest {
         for (String id : List.of("other-qos", "other-publisher", "other-entity", "p1", "p2", "p1")) {
             g.delivered(delivery(id, "a", 1));
         }
-        assertThat(g.violations()).as("repeats are passed over").isEmpty();
+        assertThat(g.violations()).as("duplicates are ignored").isEmpty();
 
         g.delivered(delivery("p2", "b", 1));
         g.delivered(delivery("p1", "b", 1));
@@ -86,7 +86,7 @@ class GuaranteesTest {
     }
 
     @Test
-    void wrongOrderOfPlainPublicationsShouldBeRedPerTopic() {
+    void wrongOrderOfPlainPublicationsShouldBeAViolationPerTopic() {
         PerEntityOrder g = new PerEntityOrder();
         publish(g, new Published("x1", "pub", "x", null, 0));
         publish(g, new Published("y", "pub", "y", null, 0));
@@ -96,7 +96,7 @@ class GuaranteesTest {
     }
 
     @Test
-    void deliveryOutsideFilterShouldBeRed() {
+    void deliveryOutsideFilterShouldBeAViolation() {
         NoDeliveryOutsideFilter g = new NoDeliveryOutsideFilter();
         publish(g, p1, copy("p1", "a", 1, "n1", "n2"));
         publish(g, p2);
@@ -118,8 +118,8 @@ class GuaranteesTest {
     }
 
     @Test
-    void booksShouldBalanceAndSumUpPerQos() {
-        Books g = new Books();
+    void accountingShouldBalanceAndTotalPerQos() {
+        DeliveryAccounting g = new DeliveryAccounting();
         publish(g, p1, copy("p1", "a", 1), copy("p1", "b", 1), copy("p1", "c", 0), copy("p1", "d", 0));
         publish(g, p2, copy("p2", "a", 1));
         g.acknowledged("p1");
@@ -127,36 +127,36 @@ class GuaranteesTest {
         g.delivered(delivery("p1", "a", 1));
         g.dropped("p1", "b", "expired");
         g.delivered(delivery("p1", "c", 0));
-        g.droppedUnnamed("buffer_full", 0, 1);
+        g.droppedByCount("buffer_full", 0, 1);
 
         assertThat(g.violations()).isEmpty();
-        assertThat(g.sums(1)).isEqualTo(new Books.Sums(1, 2, 2, 1, Map.of("expired", 1L), 1));
-        assertThat(g.sums(0)).isEqualTo(new Books.Sums(0, 0, 2, 1, Map.of("buffer_full", 1L), 0));
-        assertThat(g.sums(0).droppedInAll()).isEqualTo(1);
+        assertThat(g.totals(1)).isEqualTo(new DeliveryAccounting.Totals(1, 2, 2, 1, Map.of("expired", 1L), 1));
+        assertThat(g.totals(0)).isEqualTo(new DeliveryAccounting.Totals(0, 0, 2, 1, Map.of("buffer_full", 1L), 0));
+        assertThat(g.totals(0).droppedTotal()).isEqualTo(1);
     }
 
     @Test
-    void booksShouldBeRedWhenACopyIsMissingOrTooMany() {
-        Books missing = new Books();
+    void accountingShouldBeAViolationWhenACopyIsMissingOrTooMany() {
+        DeliveryAccounting missing = new DeliveryAccounting();
         publish(missing, p1, copy("p1", "a", 1));
         missing.acknowledged("p1");
         assertThat(missing.violations()).anySatisfy(line -> assertThat(line).contains("client a", "is missing"));
 
-        Books both = new Books();
+        DeliveryAccounting both = new DeliveryAccounting();
         publish(both, p1, copy("p1", "a", 1));
         both.acknowledged("p1");
         both.delivered(delivery("p1", "a", 1));
         both.dropped("p1", "a", "expired");
-        assertThat(both.violations()).singleElement().asString().contains("delivered and said to be dropped: expired");
+        assertThat(both.violations()).singleElement().asString().contains("delivered and reported as dropped: expired");
 
-        Books uncounted = new Books();
+        DeliveryAccounting uncounted = new DeliveryAccounting();
         publish(uncounted, p1, copy("p1", "a", 1));
         uncounted.acknowledged("p1");
         uncounted.delivered(delivery("p1", "a", 1));
-        uncounted.droppedUnnamed("buffer_full", 1, 1);
+        uncounted.droppedByCount("buffer_full", 1, 1);
         assertThat(uncounted.violations()).singleElement().asString().contains("0 copies are missing, 1 drops");
 
-        Books extra = new Books();
+        DeliveryAccounting extra = new DeliveryAccounting();
         publish(extra, p1);
         extra.acknowledged("p1");
         extra.delivered(delivery("p1", "a", 1));
@@ -164,9 +164,9 @@ class GuaranteesTest {
         assertThat(extra.violations())
                 .containsExactly(
                         "publication p1 for client a was delivered and not expected",
-                        "publication p1 for client b was said to be dropped and not expected");
+                        "publication p1 for client b was reported as dropped and not expected");
 
-        Books refused = new Books();
+        DeliveryAccounting refused = new DeliveryAccounting();
         publish(refused, p1, copy("p1", "a", 1));
         refused.refused("p1");
         assertThat(refused.violations()).isEmpty();
@@ -175,14 +175,14 @@ class GuaranteesTest {
     }
 
     @Test
-    void shouldAskTheOracleAndReportAllThatBrokeAtOnce() {
+    void shouldAskTheOracleAndReportAllViolationsAtOnce() {
         Oracle oracle = new Oracle(List.of(), List.of(Subscribed.plain("a", "t", 1)));
         Guarantees g = Guarantees.watching(
                 oracle,
                 NoLostDelivery.ofQos1(),
                 NoDuplicateDelivery.strict(),
                 new NoDeliveryOutsideFilter(),
-                new Books());
+                new DeliveryAccounting());
         g.publishing(p1);
         g.acknowledged("p1");
         g.delivered(delivery("p1", "a", 1));
@@ -193,17 +193,18 @@ class GuaranteesTest {
         g.delivered(delivery("p1", "a", 1));
         assertThatThrownBy(g::verify)
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("BROKEN: no acknowledged publication is lost (1)")
-                .hasMessageContaining("BROKEN: no repeats (1)")
+                .hasMessageContaining("VIOLATED: no acknowledged publication is lost (1)")
+                .hasMessageContaining("VIOLATED: no duplicates (1)")
                 .hasMessageContaining("publication p2 for client a");
     }
 
     @Test
     void shouldCountRightWhenManyThreadsReport() throws InterruptedException {
         Oracle oracle = new Oracle(List.of(), List.of(Subscribed.plain("a", "t", 1), Subscribed.plain("b", "#", 0)));
-        Books books = new Books();
-        NoDuplicateDelivery repeats = NoDuplicateDelivery.strict();
-        Guarantees g = Guarantees.watching(oracle, books, repeats, new PerEntityOrder(), NoLostDelivery.ofQos0());
+        DeliveryAccounting accounting = new DeliveryAccounting();
+        NoDuplicateDelivery duplicates = NoDuplicateDelivery.strict();
+        Guarantees g =
+                Guarantees.watching(oracle, accounting, duplicates, new PerEntityOrder(), NoLostDelivery.ofQos0());
         ExecutorService threads = Executors.newFixedThreadPool(8);
         IntStream.range(0, 8)
                 .forEach(t -> threads.execute(() -> {
@@ -218,7 +219,7 @@ class GuaranteesTest {
         threads.shutdown();
         assertThat(threads.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
         g.verify();
-        assertThat(books.sums(1)).isEqualTo(new Books.Sums(1, 4_000, 4_000, 4_000, Map.of(), 0));
+        assertThat(accounting.totals(1)).isEqualTo(new DeliveryAccounting.Totals(1, 4_000, 4_000, 4_000, Map.of(), 0));
     }
 
     private static void publish(Guarantee g, Published p, Expected... copies) {

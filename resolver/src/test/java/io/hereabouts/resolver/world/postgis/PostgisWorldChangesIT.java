@@ -17,7 +17,7 @@ import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.testkit.postgis.TestPostgis;
-import io.hereabouts.testkit.process.CutableProxy;
+import io.hereabouts.testkit.process.FaultProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,7 +140,7 @@ final class PostgisWorldChangesIT extends WorldChangesContract {
     @Test
     void shouldTellWhatHappenedWhileTheDatabaseWasAway() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
-        try (CutableProxy proxy = CutableProxy.to(database.host(), database.port());
+        try (FaultProxy proxy = FaultProxy.to(database.host(), database.port());
                 PostgisWorld writer = PostgisWorlds.open(database, ResolutionLimits.DEFAULT);
                 PostgisWorld world = PostgisWorld.open(
                         new PostgisConnection(
@@ -158,7 +158,7 @@ final class PostgisWorldChangesIT extends WorldChangesContract {
                     .hasCauseInstanceOf(WorldUnavailableException.class);
             put(writer, "a");
             put(writer, "b");
-            proxy.mend();
+            proxy.restore();
 
             List<WorldChange> missed = Awaitility.await()
                     .atMost(LONG)

@@ -17,7 +17,7 @@ import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.testkit.postgis.TestPostgis;
-import io.hereabouts.testkit.process.CutableProxy;
+import io.hereabouts.testkit.process.FaultProxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -73,7 +73,7 @@ final class PostgisWorldIT extends WorldModelContract {
     @Test
     void shouldTellOutageFromBadDescriptorAndRecover() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
-        try (CutableProxy proxy = CutableProxy.to(database.host(), database.port())) {
+        try (FaultProxy proxy = FaultProxy.to(database.host(), database.port())) {
             PostgisConnection connection = through(proxy, database, 2);
             try (PostgisWorld world = PostgisWorld.open(connection, ResolutionLimits.DEFAULT)) {
                 world.apply(kiosks(3));
@@ -83,7 +83,7 @@ final class PostgisWorldIT extends WorldModelContract {
                         .hasMessageContaining("127.0.0.1:" + proxy.port());
                 assertThatThrownBy(() -> world.apply(kiosks(4))).isInstanceOf(WorldUnavailableException.class);
                 assertThatThrownBy(world::version).isInstanceOf(WorldUnavailableException.class);
-                proxy.mend();
+                proxy.restore();
                 // the pool tries again at growing intervals
                 Awaitility.await()
                         .atMost(Duration.ofSeconds(60))
@@ -140,12 +140,12 @@ final class PostgisWorldIT extends WorldModelContract {
     @Test
     void shouldNotWaitForEverForADatabaseThatIsSilent() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
-        try (CutableProxy proxy = CutableProxy.to(database.host(), database.port())) {
+        try (FaultProxy proxy = FaultProxy.to(database.host(), database.port())) {
             PostgisConnection connection = through(proxy, database, 1);
             try (PostgisWorld world = PostgisWorld.open(connection, new ResolutionLimits(10, Duration.ofMillis(200)))) {
                 // a connection that was just used is not looked at before it is used again
                 assertThat(world.version()).isZero();
-                proxy.silence();
+                proxy.blackhole();
                 assertThatThrownBy(() -> world.resolve(descriptor(KIOSKS)))
                         .isInstanceOfAny(UnresolvableException.class, WorldUnavailableException.class);
             }
@@ -155,11 +155,11 @@ final class PostgisWorldIT extends WorldModelContract {
     @Test
     void shouldNotWaitForEverForChangesOfADatabaseThatIsSilent() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
-        try (CutableProxy proxy = CutableProxy.to(database.host(), database.port())) {
+        try (FaultProxy proxy = FaultProxy.to(database.host(), database.port())) {
             PostgisConnection connection = through(proxy, database, 1);
             try (PostgisWorld world = PostgisWorld.open(connection, new ResolutionLimits(10, Duration.ofMillis(200)))) {
                 assertThat(world.version()).isZero();
-                proxy.silence();
+                proxy.blackhole();
                 assertThatThrownBy(() -> world.awaitChanges(0, Duration.ZERO))
                         .isInstanceOf(WorldUnavailableException.class);
             }
@@ -217,7 +217,7 @@ final class PostgisWorldIT extends WorldModelContract {
         }
     }
 
-    private static PostgisConnection through(CutableProxy proxy, TestPostgis.Database database, int connections) {
+    private static PostgisConnection through(FaultProxy proxy, TestPostgis.Database database, int connections) {
         return new PostgisConnection(
                 "jdbc:postgresql://127.0.0.1:" + proxy.port() + "/" + database.name(),
                 database.user(),

@@ -15,34 +15,34 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A TCP proxy whose line can fail in three ways until it is mended: cut, its connections end and new ones are closed at
- * once; silent, nothing passes and nobody is told, as where a network loses packets; slow, requests pass and answers come
- * late. What was under way when it fell silent or slow arrives when it is mended, as it does with TCP. Thread-safe.
+ * A TCP proxy that injects network faults until {@link #restore}: {@link #cut} closes connections, {@link #blackhole} stops
+ * all traffic without closing any, {@link #delay} holds responses back. Data that was held back arrives after
+ * {@code restore}, as it does with TCP. Thread-safe.
  */
-public final class CutableProxy implements AutoCloseable {
+public final class FaultProxy implements AutoCloseable {
 
     private final String host;
     private final int target;
     private final ServerSocket server;
     private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
-        Thread thread = new Thread(work, "cutable-proxy");
+        Thread thread = new Thread(work, "fault-proxy");
         thread.setDaemon(true);
         return thread;
     });
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private volatile boolean cut;
-    private boolean silent;
+    private boolean blackholed;
     private Duration delay = Duration.ZERO;
 
-    private CutableProxy(String host, int target) throws IOException {
+    private FaultProxy(String host, int target) throws IOException {
         this.host = host;
         this.target = target;
         this.server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     }
 
     /** A proxy on a free port of the loopback address. */
-    public static CutableProxy to(String host, int port) throws IOException {
-        CutableProxy proxy = new CutableProxy(host, port);
+    public static FaultProxy to(String host, int port) throws IOException {
+        FaultProxy proxy = new FaultProxy(host, port);
         proxy.threads.execute(proxy::accept);
         return proxy;
     }
@@ -54,35 +54,35 @@ public final class CutableProxy implements AutoCloseable {
     /** Ends all connections and lets no new one through. */
     public synchronized void cut() {
         cut = true;
-        open.forEach(CutableProxy::close);
+        open.forEach(FaultProxy::close);
         open.clear();
     }
 
     /** Keeps connections open and lets nothing through. */
-    public synchronized void silence() {
-        silent = true;
+    public synchronized void blackhole() {
+        blackholed = true;
     }
 
     /**
-     * Lets requests through and keeps what the target answers.
+     * Lets requests through and delays responses.
      *
-     * @param by for so long; what comes meanwhile is kept together, and then for as long again
+     * @param by for so long; responses that arrive meanwhile are batched, and delayed by as long again
      */
-    public synchronized void slow(Duration by) {
+    public synchronized void delay(Duration by) {
         delay = by;
     }
 
     /** Lets everything through again. */
-    public synchronized void mend() {
+    public synchronized void restore() {
         cut = false;
-        silent = false;
+        blackholed = false;
         delay = Duration.ZERO;
         notifyAll();
     }
 
-    private synchronized void awaitLine() throws IOException {
+    private synchronized void awaitTraffic() throws IOException {
         try {
-            while (silent && !server.isClosed()) {
+            while (blackholed && !server.isClosed()) {
                 wait();
             }
         } catch (InterruptedException e) {
@@ -109,7 +109,7 @@ public final class CutableProxy implements AutoCloseable {
         while (!server.isClosed()) {
             try {
                 Socket client = server.accept();
-                awaitLine();
+                awaitTraffic();
                 connect(client);
             } catch (IOException | RejectedExecutionException e) {
                 // the proxy was closed, or the target is away: the client sees its connection end
@@ -133,29 +133,29 @@ public final class CutableProxy implements AutoCloseable {
             open.add(client);
             open.add(upstream);
         }
-        threads.execute(() -> pump(client, upstream, this::awaitLine));
+        threads.execute(() -> pump(client, upstream, this::awaitTraffic));
         threads.execute(() -> pump(upstream, client, () -> {
             awaitDelay();
-            awaitLine();
+            awaitTraffic();
         }));
     }
 
     /** Until something may pass. */
-    private interface Turn {
+    private interface Barrier {
         void await() throws IOException;
     }
 
-    private void pump(Socket from, Socket to, Turn turn) {
+    private void pump(Socket from, Socket to, Barrier barrier) {
         byte[] buffer = new byte[65_536];
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-                turn.await();
+                barrier.await();
                 out.write(buffer, 0, n);
                 out.flush();
             }
-            awaitLine();
+            awaitTraffic();
         } catch (IOException e) {
             // one side is gone, so the other goes as well
         } finally {
@@ -178,7 +178,7 @@ public final class CutableProxy implements AutoCloseable {
     public void close() throws IOException {
         server.close();
         cut();
-        mend();
+        restore();
         threads.shutdownNow();
     }
 }

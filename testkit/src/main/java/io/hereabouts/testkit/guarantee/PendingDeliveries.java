@@ -8,33 +8,33 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Expected copies that have not come, oldest first; repeats change nothing. Publications are named by numbers that grow,
+ * Expected copies that have not arrived, oldest first; duplicates change nothing. Publications are named by numbers that grow,
  * clients are those of {@link CityClients}. Thread-safe.
  */
-public final class Missing implements Guarantee {
+public final class PendingDeliveries implements Guarantee {
 
     private final int lowestQos;
 
     /** Since when, as {@link System#nanoTime}, by publication and client. */
     private final ConcurrentSkipListMap<Long, Long> copies = new ConcurrentSkipListMap<>();
 
-    private Missing(int lowestQos) {
+    private PendingDeliveries(int lowestQos) {
         this.lowestQos = lowestQos;
     }
 
     /** Copies of every QoS. */
-    public static Missing ofQos0() {
-        return new Missing(0);
+    public static PendingDeliveries ofQos0() {
+        return new PendingDeliveries(0);
     }
 
-    /** Copies of QoS 1 and 2: those of QoS 0 need not come. */
-    public static Missing ofQos1() {
-        return new Missing(1);
+    /** Copies of QoS 1 and 2: those of QoS 0 need not arrive. */
+    public static PendingDeliveries ofQos1() {
+        return new PendingDeliveries(1);
     }
 
     @Override
-    public String promise() {
-        return "everything comes";
+    public String description() {
+        return "every expected copy arrives";
     }
 
     @Override
@@ -52,35 +52,36 @@ public final class Missing implements Guarantee {
         copies.remove(key(delivery.publication(), CityClients.number(delivery.client())));
     }
 
-    /** Its publisher was told that it was not taken, so nobody gets it. */
+    /** Its publisher got a failure reason code, so nobody gets it. */
     @Override
     public void refused(String publication) {
         inDoubt(publication);
     }
 
-    /** Its publisher was not told that it was taken, so nobody waits for it. */
+    /** Its publisher got no acknowledgement, so nobody waits for it. */
     public void inDoubt(String publication) {
-        copies.subMap(key(publication, 0), key(publication, CityClients.MOST)).clear();
+        copies.subMap(key(publication, 0), key(publication, CityClients.MAX_COUNT))
+                .clear();
     }
 
     @Override
     public List<String> violations() {
-        return copies.isEmpty() ? List.of() : List.of(copies.size() + " copies did not come");
+        return copies.isEmpty() ? List.of() : List.of(copies.size() + " copies did not arrive");
     }
 
-    /** Number of the oldest publication that somebody misses; {@code Integer.MAX_VALUE} if nobody misses anything. */
+    /** Number of the oldest publication with a pending copy; {@code Integer.MAX_VALUE} if there is none. */
     public int oldest() {
         Map.Entry<Long, Long> oldest = copies.firstEntry();
-        return oldest == null ? Integer.MAX_VALUE : (int) (oldest.getKey() / CityClients.MOST);
+        return oldest == null ? Integer.MAX_VALUE : (int) (oldest.getKey() / CityClients.MAX_COUNT);
     }
 
-    /** Whether somebody misses what was published before this time. */
-    public boolean isAnyFromBefore(long nanos) {
+    /** Whether a copy is pending that was published before this {@link System#nanoTime}. */
+    public boolean hasAnyOlderThan(long nanos) {
         Map.Entry<Long, Long> oldest = copies.firstEntry();
         return oldest != null && oldest.getValue() - nanos < 0;
     }
 
     private static long key(String publication, int client) {
-        return Long.parseLong(publication) * CityClients.MOST + client;
+        return Long.parseLong(publication) * CityClients.MAX_COUNT + client;
     }
 }

@@ -1,4 +1,4 @@
-package io.hereabouts.testkit.postgis;
+package io.hereabouts.testkit.process;
 
 import java.io.File;
 import java.io.IOException;
@@ -9,16 +9,30 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Runs a command to its end. No state. */
-final class Command {
+/** Runs a command to its end, in the root directory: paths in its arguments must be absolute. No state. */
+public final class Command {
 
     private Command() {}
 
     /** How it ended, and all that it printed. */
-    record Result(int exitCode, String output) {}
+    public record Result(int exitCode, String output) {
+
+        /** The output; throws {@link IllegalStateException} with it unless the exit code is 0. */
+        public String requireSuccess() {
+            if (exitCode != 0) {
+                throw new IllegalStateException("Command exited with code " + exitCode + ": " + output);
+            }
+            return output;
+        }
+    }
+
+    /** As {@link #run(List, Map)}, with the environment of this JVM. */
+    public static Result run(List<String> command) {
+        return run(command, Map.of());
+    }
 
     /** A command that cannot be started gives exit code 127, as in a shell. */
-    static Result run(List<String> command, Map<String, String> environment) {
+    public static Result run(List<String> command, Map<String, String> environment) {
         Path output = null;
         try {
             // a file and not a pipe: a daemon that the command leaves behind would keep a pipe open

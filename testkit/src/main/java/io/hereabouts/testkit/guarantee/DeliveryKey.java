@@ -1,7 +1,7 @@
 package io.hereabouts.testkit.guarantee;
 
 /** One copy of one publication. */
-record Pair(String publication, String client) {
+record DeliveryKey(String publication, String client) {
     @Override
     public String toString() {
         return "publication " + publication + " for client " + client;

@@ -1,7 +1,6 @@
 package io.hereabouts.testkit.process;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -17,17 +16,17 @@ import java.util.Map;
  * @param certificate file in PEM
  * @param key its key, in PEM
  */
-public record EdgeKey(Path keystore, Path passwordFile, Path certificate, Path key) {
+public record EdgeKeystore(Path keystore, Path passwordFile, Path certificate, Path key) {
 
     private static final String PASSWORD = "changeit";
 
-    /** A new one in this folder. */
-    public static EdgeKey make(Path folder) throws IOException, InterruptedException, GeneralSecurityException {
-        EdgeKey key = new EdgeKey(
-                folder.resolve("edge.p12"),
-                Files.writeString(folder.resolve("password"), PASSWORD),
-                folder.resolve("edge.pem"),
-                folder.resolve("edge.key"));
+    /** A new one in this directory. */
+    public static EdgeKeystore make(Path directory) throws IOException, GeneralSecurityException {
+        EdgeKeystore key = new EdgeKeystore(
+                directory.resolve("edge.p12"),
+                Files.writeString(directory.resolve("password"), PASSWORD),
+                directory.resolve("edge.pem"),
+                directory.resolve("edge.key"));
         key.keytool(
                 "-genkeypair",
                 "-keyalg",
@@ -57,16 +56,12 @@ public record EdgeKey(Path keystore, Path passwordFile, Path certificate, Path k
                 "mqtt.tls.keystore-password-file", passwordFile.toString());
     }
 
-    private void keytool(String... arguments) throws IOException, InterruptedException {
+    private void keytool(String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
         command.addAll(List.of(arguments));
         command.addAll(List.of(
                 "-alias", "edge", "-keystore", keystore.toString(), "-storepass:file", passwordFile.toString()));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IllegalStateException("keytool: " + said);
-        }
+        Command.run(command).requireSuccess();
     }
 }

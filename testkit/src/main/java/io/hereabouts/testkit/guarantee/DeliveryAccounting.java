@@ -1,0 +1,163 @@
+package io.hereabouts.testkit.guarantee;
+
+import io.hereabouts.testkit.oracle.Expected;
+import io.hereabouts.testkit.oracle.Published;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Each expected copy is delivered or dropped with a reason, exactly one of them, and none that was not expected is
+ * delivered; the totals agree per QoS. Drops may be reported copy by copy, or, where the system only counts, as numbers
+ * ({@link #droppedByCount}). Copies of publications in doubt are counted separately and need not arrive. Duplicates count once.
+ */
+public final class DeliveryAccounting implements Guarantee {
+
+    private final Map<DeliveryKey, Expected> expected = new LinkedHashMap<>();
+    private final Map<String, Integer> published = new HashMap<>();
+    private final Set<String> acknowledged = new HashSet<>();
+    private final Set<String> refused = new HashSet<>();
+    private final Set<DeliveryKey> delivered = new HashSet<>();
+    private final Map<DeliveryKey, String> dropped = new HashMap<>();
+    private final Map<String, long[]> countedDrops = new TreeMap<>();
+
+    @Override
+    public String description() {
+        return "each expected copy is delivered or dropped with a reason, exactly one of them";
+    }
+
+    @Override
+    public synchronized void publishing(Published publication, List<Expected> copies) {
+        published.put(publication.id(), publication.qos());
+        copies.forEach(e -> expected.put(new DeliveryKey(e.publication(), e.client()), e));
+    }
+
+    @Override
+    public synchronized void acknowledged(String publication) {
+        acknowledged.add(publication);
+    }
+
+    @Override
+    public synchronized void refused(String publication) {
+        refused.add(publication);
+    }
+
+    @Override
+    public synchronized void delivered(Delivered delivery) {
+        delivered.add(new DeliveryKey(delivery.publication(), delivery.client()));
+    }
+
+    @Override
+    public synchronized void dropped(String publication, String client, String reason) {
+        dropped.put(new DeliveryKey(publication, client), reason);
+    }
+
+    /** Adds drops of this QoS that the system only counted, without saying of which copies. */
+    public synchronized void droppedByCount(String reason, int qos, long count) {
+        countedDrops.computeIfAbsent(reason, r -> new long[3])[qos] += count;
+    }
+
+    /** The totals of a QoS. */
+    public synchronized Totals totals(int qos) {
+        Map<String, Long> drops = new TreeMap<>();
+        countedDrops.forEach((reason, counts) -> {
+            if (counts[qos] > 0) {
+                drops.merge(reason, counts[qos], Long::sum);
+            }
+        });
+        long required = 0;
+        long arrived = 0;
+        long inDoubt = 0;
+        for (Map.Entry<DeliveryKey, Expected> entry : expected.entrySet()) {
+            DeliveryKey key = entry.getKey();
+            if (entry.getValue().qos() != qos || refused.contains(key.publication())) {
+                continue;
+            }
+            if (!acknowledged.contains(key.publication())) {
+                inDoubt++;
+                continue;
+            }
+            required++;
+            if (delivered.contains(key)) {
+                arrived++;
+            }
+            String reason = dropped.get(key);
+            if (reason != null) {
+                drops.merge(reason, 1L, Long::sum);
+            }
+        }
+        long sent = published.values().stream().filter(q -> q == qos).count();
+        return new Totals(qos, sent, required, arrived, Map.copyOf(drops), inDoubt);
+    }
+
+    @Override
+    public synchronized List<String> violations() {
+        List<String> violations = new ArrayList<>();
+        long[] missing = new long[3];
+        List<String> missingLines = new ArrayList<>();
+        expected.forEach((key, e) -> {
+            boolean arrived = delivered.contains(key);
+            String reason = dropped.get(key);
+            if (arrived && reason != null) {
+                violations.add(key + " was delivered and reported as dropped: " + reason);
+            } else if (!arrived && reason == null && acknowledged.contains(key.publication())) {
+                missing[e.qos()]++;
+                missingLines.add(key + ", QoS " + e.qos() + ", is missing: not delivered, not reported as dropped");
+            }
+        });
+        boolean mismatch = false;
+        for (int qos = 0; qos < missing.length; qos++) {
+            int of = qos;
+            long counted = countedDrops.values().stream().mapToLong(c -> c[of]).sum();
+            if (counted != missing[qos]) {
+                mismatch = true;
+                violations.add("QoS " + qos + ": " + missing[qos] + " copies are missing, " + counted
+                        + " drops were counted: " + totals(qos));
+            }
+        }
+        if (mismatch) {
+            violations.addAll(missingLines);
+        }
+        delivered.stream()
+                .filter(key -> !expected.containsKey(key) || refused.contains(key.publication()))
+                .map(key -> key + " was delivered and not expected")
+                .sorted()
+                .forEach(violations::add);
+        dropped.keySet().stream()
+                .filter(key -> !expected.containsKey(key))
+                .map(key -> key + " was reported as dropped and not expected")
+                .sorted()
+                .forEach(violations::add);
+        return violations;
+    }
+
+    /**
+     * The totals of one QoS.
+     *
+     * @param qos 0, 1 or 2
+     * @param published publications of this QoS
+     * @param expected copies of this QoS that must arrive
+     * @param delivered those that arrived, duplicates counted once
+     * @param dropped by reason
+     * @param inDoubt expected copies of publications that were neither acknowledged nor refused
+     */
+    public record Totals(
+            int qos, long published, long expected, long delivered, Map<String, Long> dropped, long inDoubt) {
+
+        /** Of all reasons. */
+        public long droppedTotal() {
+            return dropped.values().stream().mapToLong(Long::longValue).sum();
+        }
+
+        @Override
+        public String toString() {
+            return "published " + published + ", expected " + expected + ", delivered " + delivered + ", dropped "
+                    + new TreeMap<>(dropped) + ", in doubt " + inDoubt;
+        }
+    }
+}
