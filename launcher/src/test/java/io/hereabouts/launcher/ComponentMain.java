@@ -1,44 +1,69 @@
 package io.hereabouts.launcher;
 
+import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
-import java.util.Arrays;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.ParentProcess;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
-/**
- * A component as a process of its own: {@code router}, {@code resolver} or {@code edge}, then settings as
- * {@code key=value}. Prints its HTTP port, then {@code ready}, for an edge with its MQTT port; {@code failed} with the
- * reason if it does not start, or ends of itself.
- */
+/** A router, resolver or edge as a child process. Its endpoints are {@code http} and, for an edge, {@code mqtt}. */
 final class ComponentMain {
 
     private ComponentMain() {}
 
+    /**
+     * Starts an edge on Kafka topics with three partitions.
+     *
+     * @param port 0 for any free one
+     */
+    static ChildProcess edge(KafkaConnection kafka, String id, int port, Path data) {
+        return start(
+                "edge",
+                Map.of(
+                        "kafka.bootstrap-servers", kafka.bootstrapServers(),
+                        "topics.partitions", "3",
+                        "mqtt.port", String.valueOf(port),
+                        "edge.id", id,
+                        "data", data.toString()));
+    }
+
+    /** Starts a component with these settings; its HTTP port is any free one if they name none. */
+    static ChildProcess start(String component, Map<String, String> settings) {
+        return jvm(component, settings).start();
+    }
+
+    /** What {@link #start} starts. */
+    static Jvm jvm(String component, Map<String, String> settings) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.putIfAbsent("http.port", "0");
+        return Jvm.of(component, ComponentMain.class)
+                .small(256)
+                .arguments(component)
+                .settings(all);
+    }
+
     public static void main(String[] args) throws Exception {
-        Map<String, String> commandLine = Arrays.stream(args)
-                .skip(1)
-                .map(arg -> arg.split("=", 2))
-                .collect(Collectors.toMap(pair -> pair[0], pair -> pair.length == 2 ? pair[1] : ""));
-        StackSettings settings = Settings.load(Optional.empty(), commandLine, System.getenv());
+        StackSettings settings = Settings.load(
+                Optional.empty(), ParentProcess.parseSettings(List.of(args).subList(1, args.length)), System.getenv());
         try {
             Component component = Component.start(
                     Component.Kind.valueOf(args[0].toUpperCase(Locale.ROOT)), settings, System.err::println);
             Runtime.getRuntime().addShutdownHook(new Thread(component::close));
-            System.out.println("http " + component.httpPort());
-            System.out.println("ready"
-                    + (component.mqttPort().isPresent()
-                            ? " " + component.mqttPort().getAsInt()
-                            : ""));
-            String reason = component.end().toCompletableFuture().join();
-            System.out.println("failed " + reason);
+            Map<String, Integer> ports = new HashMap<>(Map.of("http", component.httpPort()));
+            component.mqttPort().ifPresent(port -> ports.put("mqtt", port));
+            ParentProcess.reportReady(ports);
+            ParentProcess.reportFailure(component.end().toCompletableFuture().join());
             component.close();
-            System.exit(1);
         } catch (StartException e) {
-            System.out.println("failed " + e.getMessage());
-            System.exit(1);
+            ParentProcess.reportFailure(String.valueOf(e.getMessage()));
         }
+        System.exit(1);
     }
 }

@@ -24,8 +24,9 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,16 +92,15 @@ class EdgeKillIT {
         long seed = new Random().nextLong();
         System.out.println("EdgeKillIT: seed " + seed);
         Random random = new Random(seed);
-        int port = freePort();
-        ComponentProcess victim = edge("victim", port);
+        int port = Ports.free();
+        ChildProcess victim = edge("victim", port);
         victim.awaitReady();
         Session live = new Session(port, "live");
         Session asleep = new Session(port, "asleep");
         asleep.client.disconnect().join();
         TestClient passing = TestClient.connect(port, "passing", p -> {});
         assertThat(passing.subscribe("t", 1, null, null).join()).isEqualTo(new Answer(1, ""));
-        TestClient publisher =
-                started.add(TestClient.connect(Integer.parseInt(edge("other", 0).awaitReady()), "publisher", p -> {}));
+        TestClient publisher = started.add(TestClient.connect(edge("other", 0).port("mqtt"), "publisher", p -> {}));
 
         int sent = 0;
         for (int kill = 0; kill < KILLS; kill++) {
@@ -148,14 +148,8 @@ class EdgeKillIT {
         return "zone/" + (Integer.parseInt(zone.substring("zone/".length())) + 1);
     }
 
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
-    }
-
-    private ComponentProcess edge(String id, int port) {
-        return started.add(ComponentProcess.edge(kafka, id, port, folder.resolve(id)));
+    private ChildProcess edge(String id, int port) {
+        return started.add(ComponentMain.edge(kafka, id, port, folder.resolve(id)));
     }
 
     /** A client with a session that outlives its connections, and a subscription from before all kills. */

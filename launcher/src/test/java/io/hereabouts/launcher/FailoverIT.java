@@ -66,9 +66,9 @@ class FailoverIT {
             // so that the short forms of both have others
             Collections.reverse(faults);
         }
-        try (KafkaProcess kafka = new KafkaProcess(folder.resolve("kafka"), ROUTERS);
+        try (RestartableKafka kafka = new RestartableKafka(folder.resolve("kafka"), ROUTERS);
                 CityEdges edges = CityEdges.start(kafka.bootstrapServers(), city, EdgeConfig.Limits.DEFAULT, metrics);
-                RouterFleet routers = RouterFleet.start(kafka.lines(), settings(guarantee))) {
+                RouterFleet routers = RouterFleet.start(kafka.proxies(), settings(guarantee))) {
             int[] ports = {edges.eastPort(), edges.westPort()};
             long start = System.nanoTime();
             try (Ballast ballast = new Ballast(city, BALLAST, ports);
@@ -95,7 +95,7 @@ class FailoverIT {
             String guarantee,
             Fault fault,
             int victim,
-            KafkaProcess kafka,
+            RestartableKafka kafka,
             RouterFleet routers,
             CityLoad load,
             SoftAssertions times)

@@ -50,7 +50,7 @@ class FullDiskIT {
     @Test
     void shouldLoseNothingThatWasAcknowledgedWhenTheDiskIsFull() throws Exception {
         SmallDisk disk = started.add(smallDisk());
-        KafkaProcess kafka = started.add(new KafkaProcess(disk.folder(), 0, disk::before));
+        RestartableKafka kafka = started.add(new RestartableKafka(disk.folder(), 0, disk::wrapper));
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
@@ -71,7 +71,7 @@ class FullDiskIT {
 
         List<Answer> failed = fill(neighbor, started.add(TestClient.connect(port, "filler", p -> {})));
 
-        assertThat(kafka.awaitEnd(SOON)).as("the broker has halted").isEqualTo(1);
+        assertThat(kafka.process().awaitExit(SOON)).as("the broker has halted").isEqualTo(1);
         assertThat(neighbor.acknowledged()).as("acknowledged before").isGreaterThan(AT_A_TIME);
         assertThat(failed).allSatisfy(answer -> {
             assertThat(answer.code()).isEqualTo(KAFKA_AWAY);

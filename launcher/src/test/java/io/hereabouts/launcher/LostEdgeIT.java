@@ -20,6 +20,7 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.process.ChildProcess;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -77,16 +78,16 @@ class LostEdgeIT {
     @Test
     void shouldRemoveEdgesThatAreGoneAndServeOneThatReturns() throws Exception {
         startResolver(EXPIRY);
-        ComponentProcess stays = start("stays");
-        ComponentProcess gone = start("gone");
-        ComponentProcess sleeper = start("sleeper");
+        ChildProcess stays = start("stays");
+        ChildProcess gone = start("gone");
+        ChildProcess sleeper = start("sleeper");
         Subscriber there = subscriber(stays);
         subscriber(gone);
         subscriber(sleeper);
         assertThat(keys(TOPICS.interests())).hasSize(3);
 
         gone.kill();
-        sleeper.stall();
+        sleeper.pause();
         assertThat(start("stays").awaitFailure())
                 .as("who lives keeps its id")
                 .contains("edge 'stays' runs already on host " + host() + "; give each edge an edge.id of its own");
@@ -106,8 +107,8 @@ class LostEdgeIT {
                 .isPositive();
         there.assertGets("after the removal");
 
-        ComponentProcess again = start("gone");
-        sleeper.wake();
+        ChildProcess again = start("gone");
+        sleeper.resume();
         assertThat(sleeper.awaitFailure())
                 .isEqualTo("edge 'sleeper' has lost its lease: it was taken for gone: nothing was heard of it for"
                         + " edge.expiry, nor when it was asked");
@@ -118,12 +119,12 @@ class LostEdgeIT {
     @Test
     void shouldLetAnotherProcessHaveTheIdOfOneThatStandsStill() throws Exception {
         startResolver(ResolverConfig.withDefaults(kafka, TOPICS).edgeExpiry());
-        ComponentProcess first = start("same");
+        ChildProcess first = start("same");
         subscriber(first).assertGets("by the first");
 
-        first.stall();
+        first.pause();
         Subscriber successor = subscriber(start("same", "elsewhere"));
-        first.wake();
+        first.resume();
         assertThat(first.awaitFailure())
                 .isEqualTo("edge 'same' has lost its lease: it runs on host " + host() + " now");
         successor.assertGets("by the successor");
@@ -134,20 +135,20 @@ class LostEdgeIT {
         return InetAddress.getLocalHost().getHostName();
     }
 
-    private ComponentProcess start(String id) {
+    private ChildProcess start(String id) {
         return start(id, id);
     }
 
-    private ComponentProcess start(String id, String data) {
-        return started.add(ComponentProcess.edge(kafka, id, 0, folder.resolve(data)));
+    private ChildProcess start(String id, String data) {
+        return started.add(ComponentMain.edge(kafka, id, 0, folder.resolve(data)));
     }
 
     private double edges(String outcome) {
         return meters.counter("hereabouts.resolver.edges", "outcome", outcome).count();
     }
 
-    private Subscriber subscriber(ComponentProcess edge) throws Exception {
-        return new Subscriber(Integer.parseInt(edge.awaitReady()));
+    private Subscriber subscriber(ChildProcess edge) throws Exception {
+        return new Subscriber(edge.port("mqtt"));
     }
 
     /** A client with a subscription that contains a zone beside the central one. */

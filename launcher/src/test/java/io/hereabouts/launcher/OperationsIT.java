@@ -14,7 +14,9 @@ import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Ports;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -117,11 +119,11 @@ class OperationsIT {
 
     @Test
     void shouldStartBeforeKafkaAndItsTopicsAndStopCleanly() throws Exception {
-        int kafkaPort = freePort();
-        int httpPort = freePort();
+        int kafkaPort = Ports.free();
+        int httpPort = Ports.free();
         KafkaConnection kafka = KafkaConnection.to("127.0.0.1:" + kafkaPort);
         Http http = new Http(httpPort);
-        try (ComponentProcess router = ComponentProcess.start(
+        try (ChildProcess router = ComponentMain.start(
                 "router",
                 Map.of("kafka.bootstrap-servers", kafka.bootstrapServers(), "http.port", String.valueOf(httpPort)))) {
             await().atMost(SOON).until(() -> http.status("/health/ready") == 503);
@@ -166,12 +168,6 @@ class OperationsIT {
             assertThatThrownBy(() -> Component.start(Component.Kind.EDGE, same, waits::add))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("http.port");
-        }
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

@@ -3,6 +3,7 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Http;
 import java.time.Duration;
@@ -18,7 +19,7 @@ final class RouterFleet implements AutoCloseable {
 
     private final List<FaultProxy> lines;
     private final Map<String, String> settings;
-    private final List<ComponentProcess> running = new ArrayList<>();
+    private final List<ChildProcess> running = new ArrayList<>();
 
     private RouterFleet(List<FaultProxy> lines, Map<String, String> settings) {
         this.lines = lines;
@@ -40,10 +41,10 @@ final class RouterFleet implements AutoCloseable {
         }
     }
 
-    private ComponentProcess launch(int router) {
+    private ChildProcess launch(int router) {
         Map<String, String> own = new HashMap<>(settings);
         own.put("kafka.bootstrap-servers", "127.0.0.1:" + lines.get(router).port());
-        return ComponentProcess.start("router", own);
+        return ComponentMain.start("router", own);
     }
 
     int size() {
@@ -54,7 +55,7 @@ final class RouterFleet implements AutoCloseable {
         return lines.get(router);
     }
 
-    ComponentProcess process(int router) {
+    ChildProcess process(int router) {
         return running.get(router);
     }
 
@@ -65,8 +66,8 @@ final class RouterFleet implements AutoCloseable {
 
     /** Returns when each of them says that it routes, of itself: none is started anew. */
     void awaitReady() throws Exception {
-        for (ComponentProcess router : running) {
-            Http http = new Http(router.httpPort());
+        for (ChildProcess router : running) {
+            Http http = new Http(router.port("http"));
             await().atMost(PATIENCE).until(() -> http.status("/health/ready") == 200);
             assertThat(http.status("/health/live")).isEqualTo(200);
         }
@@ -75,14 +76,14 @@ final class RouterFleet implements AutoCloseable {
     /** Pairs of neighborhood and entity that all of them hold. */
     double pairs() throws Exception {
         double pairs = 0;
-        for (ComponentProcess router : running) {
-            pairs += new Http(router.httpPort()).metrics().getOrDefault("hereabouts_router_pairs", 0.0);
+        for (ChildProcess router : running) {
+            pairs += new Http(router.port("http")).metrics().getOrDefault("hereabouts_router_pairs", 0.0);
         }
         return pairs;
     }
 
     @Override
     public void close() {
-        running.forEach(ComponentProcess::close);
+        running.forEach(ChildProcess::close);
     }
 }

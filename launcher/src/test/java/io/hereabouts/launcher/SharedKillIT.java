@@ -17,8 +17,9 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ class SharedKillIT {
 
     /** An edge that is to be killed and one that is not, each with a member of the group. */
     private record Two(
-            ComponentProcess east,
+            ChildProcess east,
             int eastPort,
             GroupMember atEast,
             int westPort,
@@ -84,11 +85,11 @@ class SharedKillIT {
 
     private Two begin(Duration expiry) throws Exception {
         startResolver(expiry);
-        int eastPort = freePort();
-        ComponentProcess east = edge("east", eastPort);
-        ComponentProcess west = edge("west", freePort());
+        int eastPort = Ports.free();
+        ChildProcess east = edge("east", eastPort);
+        ChildProcess west = edge("west", Ports.free());
         east.awaitReady();
-        int westPort = Integer.parseInt(west.awaitReady());
+        int westPort = west.port("mqtt");
         return new Two(
                 east,
                 eastPort,
@@ -121,7 +122,7 @@ class SharedKillIT {
                 .size();
         assertThat(before).as("what east was handed and did not deliver").isPositive();
 
-        ComponentProcess east = edge("east", edges.eastPort());
+        ChildProcess east = edge("east", edges.eastPort());
         east.awaitReady();
         List<GroupMember> both = List.of(edges.atEast(), edges.atWest());
         await().atMost(SOON).untilAsserted(() -> assertThat(GroupMember.missing("shared", sent, both))
@@ -135,7 +136,7 @@ class SharedKillIT {
         shouldHandOnWhatWaitsForAMemberThatHasGoneToAnotherEdge(edges, east);
     }
 
-    private void shouldHandOnWhatWaitsForAMemberThatHasGoneToAnotherEdge(Two edges, ComponentProcess east)
+    private void shouldHandOnWhatWaitsForAMemberThatHasGoneToAnotherEdge(Two edges, ChildProcess east)
             throws Exception {
         int returned = sent;
         await("east has its share again").atMost(SOON).until(() -> {
@@ -236,13 +237,7 @@ class SharedKillIT {
                 new GroupMember(port, id, 3_600).subscribe("$share/g/t", 1, GroupMember.ELSEWHERE, "shared"));
     }
 
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
-    }
-
-    private ComponentProcess edge(String id, int port) {
-        return started.add(ComponentProcess.edge(kafka, id, port, folder.resolve(id)));
+    private ChildProcess edge(String id, int port) {
+        return started.add(ComponentMain.edge(kafka, id, port, folder.resolve(id)));
     }
 }

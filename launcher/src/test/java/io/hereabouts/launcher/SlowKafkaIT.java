@@ -66,8 +66,8 @@ class SlowKafkaIT {
 
     @BeforeEach
     void start() throws Exception {
-        KafkaProcess kafka = started.add(new KafkaProcess(folder.resolve("kafka"), 1));
-        FaultProxy line = kafka.lines().get(0);
+        RestartableKafka kafka = started.add(new RestartableKafka(folder.resolve("kafka"), 1));
+        FaultProxy line = kafka.proxies().get(0);
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
@@ -190,7 +190,7 @@ class SlowKafkaIT {
     @Test
     void shouldAcknowledgeNothingWhileKafkaIsCutOffAndGoOnAfterwards() {
         TestClient exact = started.add(TestClient.resuming(rig.port(), "exact"));
-        cutOffAndGoOn(exact, rig.line()::silence);
+        cutOffAndGoOn(exact, rig.line()::blackhole);
         cutOffAndGoOn(exact, rig.line()::cut);
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.launcher;
 
+import io.hereabouts.testkit.process.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,14 +12,14 @@ interface SmallDisk extends AutoCloseable {
     /** Where Kafka's data go. */
     Path folder();
 
-    /** What a broker on it is started by; see {@link KafkaProcess}. */
-    List<String> before();
+    /** What a broker on it is started by; see {@link RestartableKafka}. */
+    List<String> wrapper();
 
     /** There is room enough from the next start on. */
-    void makeRoom() throws IOException;
+    void makeRoom();
 
     @Override
-    void close() throws IOException;
+    void close();
 
     /** In any folder, by a limit on the size of each file: needs no rights, and what is beyond is refused as EFBIG. */
     final class LimitedFiles implements SmallDisk {
@@ -39,7 +40,7 @@ interface SmallDisk extends AutoCloseable {
         }
 
         @Override
-        public List<String> before() {
+        public List<String> wrapper() {
             return limited ? List.of("bash", "-c", "ulimit -f " + KIB + " && exec \"$@\"", "bash") : List.of();
         }
 
@@ -64,7 +65,11 @@ interface SmallDisk extends AutoCloseable {
         /** @throws IOException if this process may not mount it */
         static SmallFileSystem mount(Path folder) throws IOException {
             Files.createDirectories(folder);
-            run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", folder.toString());
+            Command.Result result =
+                    Command.run(List.of("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", folder.toString()));
+            if (result.exitCode() != 0) {
+                throw new IOException(result.output());
+            }
             return new SmallFileSystem(folder);
         }
 
@@ -74,29 +79,20 @@ interface SmallDisk extends AutoCloseable {
         }
 
         @Override
-        public List<String> before() {
+        public List<String> wrapper() {
             return List.of();
         }
 
         @Override
-        public void makeRoom() throws IOException {
-            run("mount", "-o", "remount,size=512m", folder.toString());
+        public void makeRoom() {
+            Command.run(List.of("mount", "-o", "remount,size=512m", folder.toString()))
+                    .requireSuccess();
         }
 
         /** Lazily: a broker that was killed may not have let go of it yet. */
         @Override
-        public void close() throws IOException {
-            run("umount", "-l", folder.toString());
-        }
-
-        private static void run(String... command) throws IOException {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            if (process.onExit().join().exitValue() != 0) {
-                throw new IOException(String.join(" ", command) + " failed");
-            }
+        public void close() {
+            Command.run(List.of("umount", "-l", folder.toString())).requireSuccess();
         }
     }
 }

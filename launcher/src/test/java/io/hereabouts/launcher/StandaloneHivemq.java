@@ -1,18 +1,18 @@
 package io.hereabouts.launcher;
 
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -45,9 +45,9 @@ final class StandaloneHivemq implements AutoCloseable {
 
     private final Path home;
     private final int port;
-    private Process process;
+    private ChildProcess process;
 
-    private StandaloneHivemq(Path home, int port, Process process) {
+    private StandaloneHivemq(Path home, int port, ChildProcess process) {
         this.home = home;
         this.port = port;
         this.process = process;
@@ -55,7 +55,7 @@ final class StandaloneHivemq implements AutoCloseable {
 
     /** Installs HiveMQ with the extension and starts it; returns at once. */
     static StandaloneHivemq install(Path home, Map<String, String> settings) throws IOException {
-        int port = freePort();
+        int port = Ports.free();
         Files.createDirectories(home.resolve("conf"));
         Files.writeString(
                 home.resolve("conf").resolve("config.xml"),
@@ -83,25 +83,17 @@ final class StandaloneHivemq implements AutoCloseable {
     }
 
     /** Starts it again, as a supervisor would. */
-    void restart() throws IOException {
-        process = run(home);
+    void restart() {
+        process = process.restart();
     }
 
     int port() {
         return port;
     }
 
-    /** What it printed since its first start. */
-    String log() throws IOException {
-        return Files.readString(home.resolve("output"));
-    }
-
-    boolean isRunning() {
-        return process.isAlive();
-    }
-
-    int exitCode() {
-        return process.exitValue();
+    /** The process that was started last. */
+    ChildProcess process() {
+        return process;
     }
 
     boolean listens() {
@@ -114,39 +106,18 @@ final class StandaloneHivemq implements AutoCloseable {
 
     @Override
     public void close() {
-        stop();
+        process.close();
     }
 
-    /** SIGTERM; returns when the process is gone. */
-    void stop() {
-        process.destroy();
-        try {
-            if (!process.waitFor(30, TimeUnit.SECONDS)) {
-                process.destroyForcibly().waitFor();
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private static Process run(Path home) throws IOException {
+    private static ChildProcess run(Path home) {
         String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> BROUGHT_BY_THE_EXTENSION.stream().noneMatch(entry::contains))
                 .collect(Collectors.joining(File.pathSeparator));
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dhivemq.home=" + home,
-                        "-cp",
-                        classPath,
-                        "com.hivemq.HiveMQServer")
-                .directory(home.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(
-                        ProcessBuilder.Redirect.appendTo(home.resolve("output").toFile()))
+        return Jvm.of("hivemq", "com.hivemq.HiveMQServer")
+                .small(256)
+                .options(List.of("-Dhivemq.home=" + home))
+                .classPath(classPath)
+                .workingDirectory(home)
                 .start();
     }
 
@@ -162,14 +133,6 @@ final class StandaloneHivemq implements AutoCloseable {
                     Files.copy(zip, target);
                 }
             }
-        }
-    }
-
-    static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -22,6 +22,8 @@ import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.oracle.Oracle;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,6 +44,7 @@ class StandaloneHivemqIT {
 
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
     private static final Duration START = Duration.ofSeconds(90);
+    private static final Duration STOP = Duration.ofSeconds(30);
 
     @TempDir
     Path folder;
@@ -97,7 +100,8 @@ class StandaloneHivemqIT {
                 assertThat(refused.reason()).contains("$: malformed JSON at line 1");
                 assertThat(inside.isConnected()).isTrue();
             }
-            assertThat(hivemq.log()).doesNotContain("HiveMQ's pipeline is not as", "HiveMQ's queues are not as");
+            assertThat(hivemq.process().output())
+                    .doesNotContain("HiveMQ's pipeline is not as", "HiveMQ's queues are not as");
             shouldMissNothingWhileHivemqIsStopped(hivemq, stack);
         }
     }
@@ -111,7 +115,7 @@ class StandaloneHivemqIT {
         sleeper.subscribeWith().topicFilter("s").qos(MqttQos.EXACTLY_ONCE).send();
         retain(sleeper, "before");
         sleeper.disconnect();
-        hivemq.stop();
+        hivemq.process().terminate(STOP);
         try (TestClient publisher = TestClient.connect(stack.mqttPort(), "publisher", p -> {})) {
             for (int i = 0; i < 20; i++) {
                 assertThat(publisher
@@ -161,16 +165,16 @@ class StandaloneHivemqIT {
 
     @Test
     void shouldNotOpenTheBrokerWithoutKafka() throws Exception {
-        int kafkaPort = StandaloneHivemq.freePort();
+        int kafkaPort = Ports.free();
         try (StandaloneHivemq hivemq = StandaloneHivemq.install(
                 folder.resolve("hivemq"),
                 Map.of("kafka.bootstrap-servers", "127.0.0.1:" + kafkaPort, "kafka.start-timeout", "10s"))) {
             await().atMost(START).until(() -> {
                 assertThat(hivemq.listens()).isFalse();
-                return !hivemq.isRunning();
+                return !hivemq.process().isAlive();
             });
-            assertThat(hivemq.exitCode()).isEqualTo(1);
-            assertThat(hivemq.log())
+            assertThat(hivemq.process().awaitExit(STOP)).isEqualTo(1);
+            assertThat(hivemq.process().output())
                     .contains("waits: Kafka at 127.0.0.1:" + kafkaPort + " does not answer")
                     .contains("HiveMQ ends because Hereabouts cannot start: Kafka at 127.0.0.1:" + kafkaPort);
 
@@ -179,11 +183,12 @@ class StandaloneHivemqIT {
                 hivemq.restart();
                 awaitListening(hivemq);
                 await().atMost(START)
-                        .until(() -> hivemq.log().contains("is ready, Kafka at " + kafka.bootstrapServers()));
+                        .until(() ->
+                                hivemq.process().output().contains("is ready, Kafka at " + kafka.bootstrapServers()));
                 assertThat(catchThrowable(() -> TestClient.connect(hivemq.port(), "client", p -> {})))
                         .as("nothing says who may come in")
                         .hasMessageContaining("NOT_AUTHORIZED");
-                hivemq.stop();
+                hivemq.process().terminate(STOP);
             }
         }
     }
@@ -200,16 +205,14 @@ class StandaloneHivemqIT {
 
     @Test
     void shouldEndAtOnceWhenItIsToldToWhileItWaitsForKafka() throws Exception {
-        int kafkaPort = StandaloneHivemq.freePort();
+        int kafkaPort = Ports.free();
         try (StandaloneHivemq hivemq = StandaloneHivemq.install(
                 folder.resolve("hivemq"),
                 Map.of("kafka.bootstrap-servers", "127.0.0.1:" + kafkaPort, "kafka.start-timeout", "10m"))) {
-            await().atMost(START).until(() -> hivemq.log().contains("waits: Kafka at 127.0.0.1:" + kafkaPort));
+            await().atMost(START)
+                    .until(() -> hivemq.process().output().contains("waits: Kafka at 127.0.0.1:" + kafkaPort));
 
-            hivemq.stop();
-
-            // 137 would be SIGKILL, after the patience of stop()
-            assertThat(hivemq.exitCode()).isEqualTo(143);
+            assertThat(hivemq.process().terminate(STOP)).isEqualTo(ChildProcess.SIGTERM_EXIT_CODE);
         }
     }
 
@@ -251,7 +254,7 @@ class StandaloneHivemqIT {
 
     private static void awaitListening(StandaloneHivemq hivemq) {
         await().atMost(START).until(() -> {
-            assertThat(hivemq.isRunning()).as("HiveMQ runs").isTrue();
+            assertThat(hivemq.process().isAlive()).as("HiveMQ runs").isTrue();
             return hivemq.listens();
         });
     }

@@ -20,6 +20,7 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -82,8 +83,8 @@ final class TwoEdges implements AutoCloseable {
     }
 
     /** One more edge in a process of its own. */
-    ComponentProcess process(String id) {
-        return started.add(ComponentProcess.edge(kafka, id, 0, folder.resolve(id)));
+    ChildProcess process(String id) {
+        return started.add(ComponentMain.edge(kafka, id, 0, folder.resolve(id)));
     }
 
     <T extends AutoCloseable> T add(T what) {

@@ -1,5 +1,6 @@
 package io.hereabouts.launcher;
 
+import io.hereabouts.testkit.process.ChildProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ final class TwoRouters implements AutoCloseable {
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
 
     private final Map<String, String> settings = new HashMap<>();
-    private final List<ComponentProcess> running = new ArrayList<>();
+    private final List<ChildProcess> running = new ArrayList<>();
     private int next;
 
     private TwoRouters(String kafka, Path folder) {
@@ -27,9 +28,9 @@ final class TwoRouters implements AutoCloseable {
     static TwoRouters start(String kafka, Path folder) throws Exception {
         TwoRouters routers = new TwoRouters(kafka, folder);
         try {
-            routers.running.add(ComponentProcess.start("router", routers.settings));
-            routers.running.add(ComponentProcess.start("router", routers.settings));
-            for (ComponentProcess router : routers.running) {
+            routers.running.add(ComponentMain.start("router", routers.settings));
+            routers.running.add(ComponentMain.start("router", routers.settings));
+            for (ChildProcess router : routers.running) {
                 router.awaitReady();
             }
             return routers;
@@ -43,17 +44,17 @@ final class TwoRouters implements AutoCloseable {
     void killOne() {
         int victim = next++ % running.size();
         running.get(victim).kill();
-        running.set(victim, ComponentProcess.start("router", settings));
+        running.set(victim, ComponentMain.start("router", settings));
     }
 
     void killAll() {
-        for (ComponentProcess router : running) {
+        for (ChildProcess router : running) {
             router.kill();
         }
     }
 
     @Override
     public void close() {
-        running.forEach(ComponentProcess::close);
+        running.forEach(ChildProcess::close);
     }
 }

@@ -9,6 +9,7 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -57,11 +58,11 @@ class UpgradeIT {
     void shouldLoseNothingWhileTwoReleasesWorkTogether() throws Exception {
         Release before = Release.before(folder.resolve("before"));
         Release after = Release.after(folder.resolve("after"));
-        List<ComponentProcess> edges = List.of(edge("old", before), edge("new", after));
-        List<ComponentProcess> routers = List.of(
+        List<ChildProcess> edges = List.of(edge("old", before), edge("new", after));
+        List<ChildProcess> routers = List.of(
                 start("router", Map.of("kafka.bootstrap-servers", servers), before),
                 start("router", Map.of("kafka.bootstrap-servers", servers), after));
-        for (ComponentProcess router : routers) {
+        for (ChildProcess router : routers) {
             router.awaitReady();
         }
         CityLoad load = started.add(load(edges));
@@ -70,8 +71,9 @@ class UpgradeIT {
 
         Map<Integer, Integer> written = written();
         List<Double> routed = new ArrayList<>();
-        for (ComponentProcess router : routers) {
-            routed.add(new Http(router.httpPort()).metrics().getOrDefault("hereabouts_router_publications_total", 0.0));
+        for (ChildProcess router : routers) {
+            routed.add(
+                    new Http(router.port("http")).metrics().getOrDefault("hereabouts_router_publications_total", 0.0));
         }
         System.out.printf(
                 "upgrade: %s, repeats %d, mean fan-out %.2f, publications by schema id %s, by router %s%n",
@@ -86,8 +88,8 @@ class UpgradeIT {
     /** Somebody has copied some of the new files only: who publishes must hear that it fails. */
     @Test
     void shouldRefusePublicationsWhereAReleaseIsHalfInstalled() throws Exception {
-        ComponentProcess edge = edge("half", Release.halfInstalled(folder.resolve("half-installed")));
-        TestClient client = started.add(TestClient.connect(Integer.parseInt(edge.awaitReady()), "half", p -> {}));
+        ChildProcess edge = edge("half", Release.halfInstalled(folder.resolve("half-installed")));
+        TestClient client = started.add(TestClient.connect(edge.port("mqtt"), "half", p -> {}));
         Map<Integer, Integer> before = written();
 
         Answer answer = client.publish("t", 1, "x", city.centralZone()).get(30, TimeUnit.SECONDS);
@@ -101,7 +103,7 @@ class UpgradeIT {
         return WrittenIds.in(KafkaConnection.to(servers), CityResolver.TOPICS.publications());
     }
 
-    private ComponentProcess edge(String id, Release release) {
+    private ChildProcess edge(String id, Release release) {
         return start(
                 "edge",
                 Map.of(
@@ -116,24 +118,26 @@ class UpgradeIT {
                 release);
     }
 
-    private ComponentProcess start(String component, Map<String, String> settings, Release release) {
-        return started.add(ComponentProcess.start(component, settings, release.classPath()));
+    private ChildProcess start(String component, Map<String, String> settings, Release release) {
+        return started.add(ComponentMain.jvm(component, settings)
+                .classPath(release.classPath())
+                .start());
     }
 
-    private CityLoad load(List<ComponentProcess> edges) throws Exception {
+    private CityLoad load(List<ChildProcess> edges) throws Exception {
         int[] ports = new int[edges.size()];
         List<Publisher> publishers = new ArrayList<>();
         for (int e = 0; e < ports.length; e++) {
-            ports[e] = Integer.parseInt(edges.get(e).awaitReady());
+            ports[e] = edges.get(e).port("mqtt");
             publishers.add(Publisher.mqtt(ports[e], CityLoad.publisher(e), 1 + e));
         }
         return new CityLoad(city, CityClients.Weight.FULL, 11, ports, publishers, () -> drops(edges));
     }
 
-    private static Map<String, Long> drops(List<ComponentProcess> edges) throws Exception {
+    private static Map<String, Long> drops(List<ChildProcess> edges) throws Exception {
         Map<String, Long> drops = new HashMap<>();
-        for (ComponentProcess edge : edges) {
-            new Http(edge.httpPort()).metrics().forEach((name, count) -> {
+        for (ChildProcess edge : edges) {
+            new Http(edge.port("http")).metrics().forEach((name, count) -> {
                 if (name.startsWith("hereabouts_edge_dropped_total") && !name.contains("qos=\"0\"")) {
                     drops.merge(name, count.longValue(), Long::sum);
                 }

@@ -15,6 +15,7 @@ import io.hereabouts.bridge.Edge;
 import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.launcher.kafka.CompactedView;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.testkit.process.ChildProcess;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -379,14 +380,14 @@ class WillIT {
     void shouldPublishTheWillsOfAnEdgeThatIsKilledWhenItIsGoneOrWhenItReturns() throws Exception {
         double wills = stack.count("hereabouts.resolver.wills");
         double removed = stack.count("hereabouts.resolver.edges", "outcome", "removed");
-        ComponentProcess gone = stack.process("gone");
-        ComponentProcess returns = stack.process("returns");
-        int gonePort = Integer.parseInt(gone.awaitReady());
+        ChildProcess gone = stack.process("gone");
+        ChildProcess returns = stack.process("returns");
+        int gonePort = gone.port("mqtt");
         connect(gonePort, "of-gone", will("gone", 0), true, 0);
         connect(gonePort, "retains-there", retained("gone, retained", MqttQos.AT_LEAST_ONCE), true, 0);
-        connect(Integer.parseInt(returns.awaitReady()), "of-returns", will("while away", 3600), true, FOREVER);
+        connect(returns.port("mqtt"), "of-returns", will("while away", 3600), true, FOREVER);
         returns.kill();
-        ComponentProcess again = stack.process("returns");
+        ChildProcess again = stack.process("returns");
         gone.kill();
         assertThat(keptFor("of-gone")).hasSize(1);
         again.awaitReady();

@@ -8,6 +8,7 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.testkit.process.ChildProcess;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class ZoneEdges implements AutoCloseable {
     private final Path westFolder;
     private final EmbeddedStack stack;
     private final WorldTarget world;
-    private ComponentProcess west;
+    private ChildProcess west;
     private int westPort;
 
     ZoneEdges(Path folder) throws Exception {
@@ -80,8 +81,8 @@ final class ZoneEdges implements AutoCloseable {
                 EntityId.of(id), GEOMETRY.toGeometry(place), new TreeSet<>(List.of(Category.of(category))));
     }
 
-    private ComponentProcess startWest() throws Exception {
-        ComponentProcess process = started.add(ComponentProcess.start(
+    private ChildProcess startWest() throws Exception {
+        ChildProcess process = started.add(ComponentMain.start(
                 "edge",
                 Map.of(
                         "data",
@@ -92,7 +93,7 @@ final class ZoneEdges implements AutoCloseable {
                         "0",
                         "kafka.bootstrap-servers",
                         stack.kafkaServers())));
-        westPort = Integer.parseInt(process.awaitReady());
+        westPort = process.port("mqtt");
         return process;
     }
 

@@ -6,6 +6,7 @@ import io.hereabouts.router.RouterConfig.Guarantee;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.process.ChildProcess;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
@@ -24,7 +25,6 @@ class RouterKillIT {
     private static final int CONTROL_KILLS = 3;
     private static final int CONTROL_ATTEMPTS = 5;
     private static final int CHECK_EVERY = 10;
-    private static final Duration START = Duration.ofSeconds(60);
 
     private static TestKafka broker;
     private static KafkaConnection kafka;
@@ -80,10 +80,10 @@ class RouterKillIT {
         System.out.println("RouterKillIT: random seed " + seed);
         TopicCatalogue topics = new TopicCatalogue(prefix, 4, (short) 1, Duration.ofHours(1));
         Trial trial = new Trial(kafka, topics, seed);
-        RouterProcess router = RouterProcess.prepare(kafka, topics, loads, guarantee);
-        RouterProcess next = RouterProcess.prepare(kafka, topics, loads, guarantee);
+        ChildProcess router = RouterMain.prepare(kafka, topics, loads, guarantee);
+        ChildProcess next = RouterMain.prepare(kafka, topics, loads, guarantee);
         try {
-            router.go();
+            router.sendLine();
             for (int kill = 0; kill < kills; kill++) {
                 if (kill % 3 == 1) {
                     trial.replaceNeighborhood();
@@ -98,20 +98,20 @@ class RouterKillIT {
                 trial.routerWasKilled();
                 trial.publishSome();
                 router = next;
-                router.go();
-                next = RouterProcess.prepare(kafka, topics, loads, guarantee);
+                router.sendLine();
+                next = RouterMain.prepare(kafka, topics, loads, guarantee);
                 if (loads && kill % CHECK_EVERY == CHECK_EVERY - 1) {
                     trial.settle();
                     System.out.println("RouterKillIT: kills " + (kill + 1) + ", " + trial.figures());
                     assertThat(trial.missed()).isEmpty();
                 }
             }
-            router.awaitRunning(START);
+            router.awaitReady();
             trial.publishSome();
             trial.settle();
             return trial;
         } catch (ConditionTimeoutException e) {
-            System.out.println(router.diagnosis());
+            router.dumpThreads();
             throw e;
         } finally {
             router.close();

@@ -3,21 +3,25 @@ package io.hereabouts.router;
 import io.hereabouts.router.RouterConfig.Guarantee;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.ParentProcess;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 
-/**
- * A router as a process of its own, to be killed. Waits for a line on standard input before it starts, so that a test can
- * have the JVM ready; ends when standard input does.
- */
+/** A router as a child process. It waits for {@link ChildProcess#sendLine}, so that a test can have the JVM ready. */
 final class RouterMain {
 
-    static final String RUNNING = "ROUTER-RUNNING";
-
     private RouterMain() {}
+
+    /** Starts the JVM, but not yet the router in it. */
+    static ChildProcess prepare(KafkaConnection kafka, TopicCatalogue topics, boolean loads, Guarantee guarantee) {
+        return Jvm.of("router", RouterMain.class)
+                .small(128)
+                .arguments(kafka.bootstrapServers(), topics.prefix(), topics.partitions(), loads, guarantee.name())
+                .start();
+    }
 
     /** Commits often and is missed soon, so that a test can kill many. */
     static RouterConfig quick(KafkaConnection kafka, TopicCatalogue topics, Guarantee guarantee) {
@@ -34,17 +38,14 @@ final class RouterMain {
         TopicCatalogue topics = new TopicCatalogue(args[1], Integer.parseInt(args[2]), (short) 1, Duration.ofHours(1));
         RouterConfig config = quick(KafkaConnection.to(args[0]), topics, Guarantee.valueOf(args[4]));
         boolean loads = Boolean.parseBoolean(args[3]);
-        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        if (in.readLine() == null) {
+        if (!ParentProcess.awaitLine()) {
             return;
         }
         Router router =
                 Router.launch(config, new SimpleMeterRegistry(), kafka -> loads ? kafka : new LoadSwitchedOff(kafka));
         router.awaitRunning(Duration.ofMinutes(1));
-        System.out.println(RUNNING);
-        while (in.readLine() != null) {
-            // lives until the test closes our input or kills us
-        }
+        ParentProcess.reportReady(Map.of());
+        ParentProcess.awaitStop();
         Runtime.getRuntime().halt(0);
     }
 }

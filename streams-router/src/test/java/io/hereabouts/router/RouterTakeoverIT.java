@@ -12,6 +12,7 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.process.ChildProcess;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -59,9 +60,9 @@ class RouterTakeoverIT {
             changeAndPublish(trial, 3);
             first.close();
             changeAndPublish(trial, 6);
-            try (RouterProcess third = RouterProcess.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE)) {
-                third.go();
-                third.awaitRunning(START);
+            try (ChildProcess third = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE)) {
+                third.sendLine();
+                third.awaitReady();
                 changeAndPublish(trial, 6);
                 third.kill();
                 changeAndPublish(trial, 6);
@@ -80,21 +81,21 @@ class RouterTakeoverIT {
         long seed = newSeed();
         TopicCatalogue topics = new TopicCatalogue("stall.", 4, (short) 1, Duration.ofHours(1));
         try (Trial trial = new Trial(kafka, topics, seed);
-                RouterProcess a = RouterProcess.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE);
-                RouterProcess b = RouterProcess.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE)) {
-            a.go();
-            a.awaitRunning(START);
-            b.go();
-            b.awaitRunning(START);
+                ChildProcess a = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE);
+                ChildProcess b = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE)) {
+            a.sendLine();
+            a.awaitReady();
+            b.sendLine();
+            b.awaitReady();
             for (int stall = 0; stall < STALLS; stall++) {
-                RouterProcess stalled = stall % 2 == 0 ? a : b;
+                ChildProcess stalled = stall % 2 == 0 ? a : b;
                 changeAndPublish(trial, 2);
-                stalled.stall();
+                stalled.pause();
                 // Kafka acknowledges these; the stalled one may already hold some in its buffers
                 trial.publishSome();
                 // returns once the other router has taken over and applied, whatever partitions that needs
                 changeAndPublish(trial, 3);
-                stalled.wake();
+                stalled.resume();
                 changeAndPublish(trial, 4);
             }
             trial.settle();

@@ -15,6 +15,7 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.postgis.TestPostgis;
+import io.hereabouts.testkit.process.ChildProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,12 +82,12 @@ class ResolverKillIT {
 
     private void killAndFinish(TopicCatalogue topics, long seed, int kills) throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
-        try (PostgisWorld world = ResolverProcess.world(database.url(), database.user(), database.password());
+        try (PostgisWorld world = ResolverMain.world(database.url(), database.user(), database.password());
                 KafkaConsumer<byte[], byte[]> filters = new KafkaConsumer<>(kafka.consumer("ends"));
                 Changes changes = new Changes(world, seed);
                 Traffic a = new Traffic(new TestEdge(kafka, topics, "a"), seed + 1);
                 Traffic b = new Traffic(new TestEdge(kafka, topics, "b"), seed + 2)) {
-            ResolverProcess resolver = ResolverProcess.start(kafka, topics, LINGER, SESSION, database);
+            ChildProcess resolver = ResolverMain.start(kafka, topics, LINGER, SESSION, database);
             try {
                 for (int i = 0; i < kills; i++) {
                     BooleanSupplier due = killPoint(() -> records(filters, topics), changes.made::get);
@@ -99,7 +100,7 @@ class ResolverKillIT {
                         return due.getAsBoolean();
                     });
                     resolver.kill();
-                    resolver = ResolverProcess.start(kafka, topics, LINGER, SESSION, database);
+                    resolver = ResolverMain.start(kafka, topics, LINGER, SESSION, database);
                 }
                 changes.stop();
                 finish(topics, world, a, b);
@@ -138,20 +139,20 @@ class ResolverKillIT {
         TopicCatalogue topics = topics("two.");
         try (Traffic a = new Traffic(new TestEdge(kafka, topics, "a"), 3);
                 Traffic b = new Traffic(new TestEdge(kafka, topics, "b"), 4);
-                ResolverProcess first = ResolverProcess.start(kafka, topics, LINGER, SESSION)) {
+                ChildProcess first = ResolverMain.start(kafka, topics, LINGER, SESSION)) {
             awaitAnswers(100, a, b);
-            try (ResolverProcess second = ResolverProcess.start(kafka, topics, LINGER, SESSION)) {
+            try (ChildProcess second = ResolverMain.start(kafka, topics, LINGER, SESSION)) {
                 for (int i = 0; i < 2; i++) {
                     awaitAnswers(200, a, b);
                     // longer than the session timeout: the other one takes over, then this one wakes up
-                    first.stall();
+                    first.pause();
                     awaitAnswersOfEachPartition(a, b);
-                    first.wake();
+                    first.resume();
                     awaitAnswers(200, a, b);
                 }
                 assertThat(first.isAlive() && second.isAlive()).isTrue();
             }
-            finish(topics, ResolverProcess.world(), a, b);
+            finish(topics, ResolverMain.world(), a, b);
         }
     }
 
@@ -270,7 +271,7 @@ class ResolverKillIT {
         Changes(WorldModel world, long seed) throws WorldUnavailableException {
             super(seed, 60);
             this.world = world;
-            world.apply(ChangeSet.upsert(TestCity.entities(ResolverProcess.SEED, ResolverProcess.SENSORS)));
+            world.apply(ChangeSet.upsert(TestCity.entities(ResolverMain.SEED, ResolverMain.SENSORS)));
             start();
         }
 

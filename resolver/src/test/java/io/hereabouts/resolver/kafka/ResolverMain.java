@@ -12,34 +12,27 @@ import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.postgis.TestPostgis;
-import io.hereabouts.testkit.process.Signals;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
-/** A resolver in a process of its own, so that it can be killed and stopped as the operating system does it. */
-final class ResolverProcess implements AutoCloseable {
+/** A resolver as a child process. */
+final class ResolverMain {
 
     static final long SEED = 11;
     static final int SENSORS = 3_000;
 
-    private final Process process;
-
-    private ResolverProcess(Process process) {
-        this.process = process;
-    }
+    private ResolverMain() {}
 
     /** Starts one for these topics, with {@link #world}. */
-    static ResolverProcess start(
-            KafkaConnection kafka, TopicCatalogue topics, Duration linger, Duration sessionTimeout) {
+    static ChildProcess start(KafkaConnection kafka, TopicCatalogue topics, Duration linger, Duration sessionTimeout) {
         return start(kafka, topics, linger, sessionTimeout, List.of());
     }
 
     /** Starts one for these topics, with the world in a database. */
-    static ResolverProcess start(
+    static ChildProcess start(
             KafkaConnection kafka,
             TopicCatalogue topics,
             Duration linger,
@@ -49,31 +42,17 @@ final class ResolverProcess implements AutoCloseable {
                 kafka, topics, linger, sessionTimeout, List.of(database.url(), database.user(), database.password()));
     }
 
-    private static ResolverProcess start(
+    private static ChildProcess start(
             KafkaConnection kafka,
             TopicCatalogue topics,
             Duration linger,
             Duration sessionTimeout,
             List<String> database) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ResolverProcess.class.getName(),
-                kafka.bootstrapServers(),
-                topics.prefix(),
-                String.valueOf(topics.partitions()),
-                linger.toString(),
-                sessionTimeout.toString()));
-        command.addAll(database);
-        try {
-            return new ResolverProcess(new ProcessBuilder(command).inheritIO().start());
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
+        return Jvm.of("resolver", ResolverMain.class)
+                .small(256)
+                .arguments(kafka.bootstrapServers(), topics.prefix(), topics.partitions(), linger, sessionTimeout)
+                .arguments(database.toArray())
+                .start();
     }
 
     /** A city that never changes. */
@@ -81,28 +60,6 @@ final class ResolverProcess implements AutoCloseable {
         InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
         world.apply(ChangeSet.upsert(TestCity.entities(SEED, SENSORS)));
         return world;
-    }
-
-    /** SIGKILL; returns when the process is gone. */
-    void kill() {
-        process.destroyForcibly().onExit().join();
-    }
-
-    void stall() throws IOException, InterruptedException {
-        Signals.stall(process);
-    }
-
-    void wake() throws IOException, InterruptedException {
-        Signals.wake(process);
-    }
-
-    boolean isAlive() {
-        return process.isAlive();
-    }
-
-    @Override
-    public void close() {
-        kill();
     }
 
     /** The world in a database. */

@@ -1,0 +1,58 @@
+package io.hereabouts.testkit.process;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The child's side of a {@link ChildProcess}: what its main method tells and hears over the standard streams. */
+public final class ParentProcess {
+
+    static final String READY = "#ready";
+    static final String FAILED = "#failed ";
+
+    private ParentProcess() {}
+
+    /**
+     * Ends {@link ChildProcess#awaitReady}.
+     *
+     * @param endpoints ports or addresses by name; none contains a space
+     */
+    public static void reportReady(Map<String, ?> endpoints) {
+        StringBuilder line = new StringBuilder(READY);
+        endpoints.forEach(
+                (name, value) -> line.append(' ').append(name).append('=').append(value));
+        System.out.println(line);
+    }
+
+    /** Reports the first line of the reason why this process is about to exit with code 1. */
+    public static void reportFailure(String reason) {
+        System.out.println(FAILED + reason.lines().findFirst().orElse(""));
+    }
+
+    /** Waits for {@link ChildProcess#sendLine}; false if the parent stops this process, or dies, instead. */
+    public static boolean awaitLine() throws IOException {
+        return System.in.read() >= 0;
+    }
+
+    /** Waits until the parent calls {@link ChildProcess#stop} or dies. */
+    public static void awaitStop() throws IOException {
+        System.in.transferTo(OutputStream.nullOutputStream());
+    }
+
+    /** Reads the arguments that {@link Jvm#settings} wrote. */
+    public static Map<String, String> parseSettings(List<String> arguments) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (String argument : arguments) {
+            int equals = argument.indexOf('=');
+            settings.put(argument.substring(0, equals), argument.substring(equals + 1));
+        }
+        return settings;
+    }
+
+    static Map<String, String> parseEndpoints(String readyLine) {
+        return parseSettings(Arrays.stream(readyLine.split(" ", -1)).skip(1).toList());
+    }
+}
