@@ -1,5 +1,19 @@
 package io.hereabouts.cli;
 
+import io.hereabouts.cli.admin.DoctorCommand;
+import io.hereabouts.cli.admin.ExplainCommand;
+import io.hereabouts.cli.admin.PasswordCommand;
+import io.hereabouts.cli.admin.TopicsCommand;
+import io.hereabouts.cli.client.PubCommand;
+import io.hereabouts.cli.client.SubCommand;
+import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.cli.replay.ReplayCommand;
+import io.hereabouts.cli.run.ComponentCommand;
+import io.hereabouts.cli.run.DemoCommand;
+import io.hereabouts.cli.run.UpCommand;
+import io.hereabouts.cli.world.ResolveCommand;
+import io.hereabouts.cli.world.WorldCommand;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.mqtt.AlternativesBenchmark;
-import io.hereabouts.perf.mqtt.AlternativesParameters;
-import io.hereabouts.perf.postgis.ZoneQueries;
+import io.hereabouts.perf.e2e.AlternativesBenchmark;
+import io.hereabouts.perf.e2e.AlternativesParameters;
+import io.hereabouts.perf.e2e.ZoneQueries;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

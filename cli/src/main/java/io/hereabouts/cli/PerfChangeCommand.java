@@ -1,7 +1,7 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.mqtt.ChangeBenchmark;
-import io.hereabouts.perf.mqtt.ChangeParameters;
+import io.hereabouts.perf.world.ChangeBenchmark;
+import io.hereabouts.perf.world.ChangeParameters;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,13 +1,15 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.MeasurementException;
-import io.hereabouts.perf.Result;
-import io.hereabouts.perf.kafka.RouteBenchmark;
-import io.hereabouts.perf.kafka.RouteParameters;
-import io.hereabouts.perf.mqtt.E2eBenchmark;
-import io.hereabouts.perf.mqtt.E2eParameters;
-import io.hereabouts.perf.mqtt.SubscribeBenchmark;
-import io.hereabouts.perf.mqtt.SubscribeParameters;
+import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.launcher.ShutdownHook;
+import io.hereabouts.perf.e2e.E2eParameters;
+import io.hereabouts.perf.e2e.PublishBenchmark;
+import io.hereabouts.perf.e2e.SubscribeBenchmark;
+import io.hereabouts.perf.e2e.SubscribeParameters;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.route.RouteBenchmark;
+import io.hereabouts.perf.route.RouteParameters;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +72,7 @@ final class PerfCommand implements Runnable {
     /** @param good decides in addition to books and targets */
     static int report(Benchmark benchmark, PerfOutput output, Predicate<Result> good) throws Exception {
         // what was started is stopped, and what was added to a running stack's world is removed, at Ctrl-C too
-        Shutdown shutdown = Shutdown.onSignal(Thread.currentThread()::interrupt);
+        ShutdownHook shutdown = ShutdownHook.onSignal(Thread.currentThread()::interrupt);
         try {
             Result result = benchmark.run();
             int code = output.report(result);
@@ -246,7 +248,7 @@ final class PerfCommand implements Runnable {
             E2eParameters parameters = PerfOutput.checked(() -> new E2eParameters(
                     output.seed, rate, seconds, warmUp, rounds, window, payload, subscribers, qos, entities));
             var choice = stack.choice(plain);
-            return report(() -> E2eBenchmark.run(parameters, choice, output.progress()), output);
+            return report(() -> PublishBenchmark.run(parameters, choice, output.progress()), output);
         }
     }
 

@@ -1,8 +1,9 @@
 package io.hereabouts.cli;
 
+import io.hereabouts.cli.common.InputException;
 import io.hereabouts.perf.Comparison;
-import io.hereabouts.perf.Report;
-import io.hereabouts.perf.Result;
+import io.hereabouts.perf.harness.Report;
+import io.hereabouts.perf.harness.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.mqtt.FloodBenchmark;
-import io.hereabouts.perf.mqtt.FloodParameters;
+import io.hereabouts.perf.e2e.FloodBenchmark;
+import io.hereabouts.perf.e2e.FloodParameters;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

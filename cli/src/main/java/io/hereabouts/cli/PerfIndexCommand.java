@@ -1,7 +1,7 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.index.IndexBenchmark;
-import io.hereabouts.perf.index.IndexParameters;
+import io.hereabouts.perf.route.index.IndexBenchmark;
+import io.hereabouts.perf.route.index.IndexParameters;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,8 +1,8 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.ledger.Fault;
-import io.hereabouts.perf.ledger.Ledger;
-import io.hereabouts.perf.ledger.LedgerParameters;
+import io.hereabouts.perf.chaos.ChaosTest;
+import io.hereabouts.perf.chaos.Fault;
+import io.hereabouts.perf.chaos.LedgerParameters;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -50,6 +50,6 @@ final class PerfLedgerCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         LedgerParameters parameters =
                 PerfOutput.checked(() -> new LedgerParameters(output.seed, minutes, rate, faults));
-        return PerfCommand.report(() -> Ledger.run(parameters, output.progress()), output);
+        return PerfCommand.report(() -> ChaosTest.run(parameters, output.progress()), output);
     }
 }

@@ -1,8 +1,8 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.postgis.MappingBenchmark;
-import io.hereabouts.perf.postgis.MappingParameters;
-import io.hereabouts.perf.postgis.PostgisServer;
+import io.hereabouts.perf.harness.PostgisServer;
+import io.hereabouts.perf.papers.MappingBenchmark;
+import io.hereabouts.perf.papers.MappingParameters;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

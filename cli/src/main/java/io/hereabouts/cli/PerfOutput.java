@@ -1,9 +1,11 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.Plots;
-import io.hereabouts.perf.Progress;
-import io.hereabouts.perf.Report;
-import io.hereabouts.perf.Result;
+import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.perf.harness.Plots;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Report;
+import io.hereabouts.perf.harness.Result;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -73,7 +75,7 @@ final class PerfOutput {
                 throw new FailedException("--plot " + plot + ": cannot be written: " + e.getMessage());
             }
         }
-        return result.balances() && (!check || result.meetsTargets()) ? 0 : 1;
+        return result.invariantsHold() && (!check || result.meetsTargets()) ? 0 : 1;
     }
 
     /** Parameters, or one line that says which are out of range. */

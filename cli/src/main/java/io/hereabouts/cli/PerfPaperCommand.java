@@ -1,9 +1,9 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.postgis.PaperBenchmark;
-import io.hereabouts.perf.postgis.PaperExperiment;
-import io.hereabouts.perf.postgis.PaperParameters;
-import io.hereabouts.perf.postgis.PostgisServer;
+import io.hereabouts.perf.harness.PostgisServer;
+import io.hereabouts.perf.papers.PaperExperiment;
+import io.hereabouts.perf.papers.PaperParameters;
+import io.hereabouts.perf.papers.SyntheticBenchmark;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -69,7 +69,7 @@ final class PerfPaperCommand implements Callable<Integer> {
                 PerfOutput.checked(() -> new PaperParameters(output.seed, chosen(), rounds, millis, most, entities));
         PostgisServer postgis = server.choice();
         output.checkTargets();
-        return PerfCommand.report(() -> PaperBenchmark.run(parameters, postgis, output.progress()), output);
+        return PerfCommand.report(() -> SyntheticBenchmark.run(parameters, postgis, output.progress()), output);
     }
 
     private List<PaperExperiment> chosen() {

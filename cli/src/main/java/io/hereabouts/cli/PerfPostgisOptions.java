@@ -1,6 +1,7 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.postgis.PostgisServer;
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.perf.harness.PostgisServer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -1,8 +1,8 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.postgis.PostgisServer;
-import io.hereabouts.perf.postgis.RealBenchmark;
-import io.hereabouts.perf.postgis.RealParameters;
+import io.hereabouts.perf.harness.PostgisServer;
+import io.hereabouts.perf.papers.BerlinBenchmark;
+import io.hereabouts.perf.papers.RealParameters;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -70,6 +70,6 @@ final class PerfRealCommand implements Callable<Integer> {
                 () -> new RealParameters(output.seed, data, neighborhoods, publishers, rate, seconds));
         PostgisServer postgis = server.choice();
         var running = kafka.running();
-        return PerfCommand.report(() -> RealBenchmark.run(parameters, postgis, running, output.progress()), output);
+        return PerfCommand.report(() -> BerlinBenchmark.run(parameters, postgis, running, output.progress()), output);
     }
 }

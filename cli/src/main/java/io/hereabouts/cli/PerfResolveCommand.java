@@ -1,8 +1,8 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.postgis.PostgisServer;
-import io.hereabouts.perf.postgis.ResolveBenchmark;
-import io.hereabouts.perf.postgis.ResolveParameters;
+import io.hereabouts.perf.harness.PostgisServer;
+import io.hereabouts.perf.world.ResolveBenchmark;
+import io.hereabouts.perf.world.ResolveParameters;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,7 +1,7 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.kafka.ScaleBenchmark;
-import io.hereabouts.perf.kafka.ScaleParameters;
+import io.hereabouts.perf.route.ScaleBenchmark;
+import io.hereabouts.perf.route.ScaleParameters;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import java.util.List;
 import java.util.Optional;

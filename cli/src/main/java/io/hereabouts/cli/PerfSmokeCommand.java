@@ -1,15 +1,16 @@
 package io.hereabouts.cli;
 
+import io.hereabouts.cli.common.InputException;
 import io.hereabouts.perf.Comparison;
-import io.hereabouts.perf.Report;
-import io.hereabouts.perf.Result;
 import io.hereabouts.perf.Smoke;
-import io.hereabouts.perf.index.IndexRounds;
-import io.hereabouts.perf.kafka.RouteBenchmark;
-import io.hereabouts.perf.kafka.RouteParameters;
-import io.hereabouts.perf.postgis.MappingBenchmark;
-import io.hereabouts.perf.postgis.MappingParameters;
-import io.hereabouts.perf.postgis.PostgisServer;
+import io.hereabouts.perf.harness.PostgisServer;
+import io.hereabouts.perf.harness.Report;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.papers.MappingBenchmark;
+import io.hereabouts.perf.papers.MappingParameters;
+import io.hereabouts.perf.route.RouteBenchmark;
+import io.hereabouts.perf.route.RouteParameters;
+import io.hereabouts.perf.route.index.IndexRounds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,7 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.mqtt.StackChoice;
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.perf.e2e.StackChoice;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;

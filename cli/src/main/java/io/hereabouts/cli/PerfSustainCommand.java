@@ -1,7 +1,7 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.perf.kafka.SustainBenchmark;
-import io.hereabouts.perf.kafka.SustainParameters;
+import io.hereabouts.perf.route.SustainBenchmark;
+import io.hereabouts.perf.route.SustainParameters;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import java.util.Optional;
 import java.util.concurrent.Callable;

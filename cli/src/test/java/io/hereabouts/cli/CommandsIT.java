@@ -52,7 +52,7 @@ class CommandsIT {
                 subscribe: [{topics: 'own/#'}]
             """;
 
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
 
     private EdgeKeystore key;
 
@@ -60,13 +60,13 @@ class CommandsIT {
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
-        folder = temporary;
-        key = EdgeKeystore.make(folder);
+        directory = temporary;
+        key = EdgeKeystore.make(directory);
         Path security =
-                Files.writeString(folder.resolve("security.yaml"), SECURITY.formatted(PasswordHash.of("secret")));
+                Files.writeString(directory.resolve("security.yaml"), SECURITY.formatted(PasswordHash.of("secret")));
         Map<String, String> settings = new HashMap<>(key.settings());
         settings.putAll(Map.of(
-                "data", folder.resolve("data").toString(),
+                "data", directory.resolve("data").toString(),
                 "kafka.port", "0",
                 "mqtt.port", "0",
                 "mqtt.listeners", "tcp,tls",
@@ -77,7 +77,7 @@ class CommandsIT {
                 "mqtt.tls.user-from-certificate", "true",
                 "security.file", security.toString()));
         stack = EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry());
-        SampleWorld.write(folder);
+        SampleWorld.write(directory);
         CommandResult imported = kafka("world", "import", path("world.geojson"), "--category-property", "kind");
         assertThat(imported.code()).as(imported.err()).isZero();
     }
@@ -172,7 +172,7 @@ class CommandsIT {
                         .code())
                 .isZero();
         Path csv = Files.writeString(
-                folder.resolve("readings.csv"),
+                directory.resolve("readings.csv"),
                 """
                 id,time,speed
                 d1,2024-03-01T10:00:00Z,57
@@ -180,7 +180,7 @@ class CommandsIT {
                 d2,2024-03-01T09:00:00Z,12
                 """);
         Files.writeString(
-                folder.resolve("mapping.json"),
+                directory.resolve("mapping.json"),
                 """
                 {"entity": "{id}", "topic": "a/{id}", "time": {"columns": ["time"], "format": "iso", "zone": "UTC"},
                  "payload": {"columns": ["speed"]}}
@@ -231,7 +231,7 @@ class CommandsIT {
     @Test
     @Order(50)
     void shouldReplayThroughAnEdgeAndKeepBadLines() throws Exception {
-        Path bad = folder.resolve("bad.csv");
+        Path bad = directory.resolve("bad.csv");
         Running subscriber = subscriber("1");
         CommandResult replayed = replay(
                 "--mqtt", "127.0.0.1:" + stack.mqttPort(), "--rejects", bad.toString(), "--from", "2024-03-01T10:00");
@@ -253,7 +253,7 @@ class CommandsIT {
         assertRefused("--max-gap", "0s", "--max-gap: expected a duration above 0");
         assertRefused("--mqtt", "localhost", "--mqtt: 'localhost' is no address");
         assertRefused("--rejects", path("readings.csv"), "is also the file for rejects");
-        assertRefused("--rejects", folder.resolve("none/r.csv").toString(), "r.csv");
+        assertRefused("--rejects", directory.resolve("none/r.csv").toString(), "r.csv");
         assertRefused(path("near.json"), "--json", "near.json: has no column id, speed, time");
         assertUselessBesideMqtt("--kafka", "127.0.0.1:1");
         assertUselessBesideMqtt("--set", "topics.prefix=x.");
@@ -307,8 +307,8 @@ class CommandsIT {
         assertThat(CommandResult.of(pub, alice).code()).isZero();
         assertThat(CommandResult.of(pub, certified).code()).isZero();
         Files.writeString(
-                folder.resolve("own.json"),
-                Files.readString(folder.resolve("mapping.json")).replace("a/{id}", "own/{id}"));
+                directory.resolve("own.json"),
+                Files.readString(directory.resolve("mapping.json")).replace("a/{id}", "own/{id}"));
         String[] replay = {
             "replay", path("readings.csv"), "--mapping", path("own.json"), "--from", "2024-03-01T10:00", "--mqtt"
         };
@@ -385,7 +385,7 @@ class CommandsIT {
     }
 
     private String path(String name) {
-        return folder.resolve(name).toString();
+        return directory.resolve(name).toString();
     }
 
     private static JsonNode json(String text) throws Exception {

@@ -62,7 +62,8 @@ class DependencyRulesTest {
     @ArchTest
     static final ArchRule onlyKafkaPackagesAndTheRouterSeeKafka = noClasses()
             .that()
-            .resideOutsideOfPackages("..kafka..", "io.hereabouts.router..", "org.apache.kafka..")
+            .resideOutsideOfPackages(
+                    "..kafka..", "io.hereabouts.router..", "io.hereabouts.perf..", "org.apache.kafka..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.apache.kafka..", "kafka..");
@@ -71,16 +72,8 @@ class DependencyRulesTest {
     @ArchTest
     static final ArchRule onlyPostgisWorldAndItsHarnessSeeJdbc = noClasses()
             .that()
-            .resideOutsideOfPackages("io.hereabouts.resolver.world.postgis..", "io.hereabouts.perf.postgis..")
+            .resideOutsideOfPackages("io.hereabouts.resolver.world.postgis..", "io.hereabouts.perf..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..", "com.zaxxer..", "org.flywaydb..");
-
-    @ArchTest
-    static final ArchRule nothingButTheCommandSeesSqlOfTheHarness = noClasses()
-            .that()
-            .resideOutsideOfPackages("io.hereabouts.perf.postgis..", "io.hereabouts.cli..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.hereabouts.perf.postgis..");
 }

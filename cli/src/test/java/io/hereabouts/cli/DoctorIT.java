@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DoctorIT {
 
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
     private EmbeddedKafka kafka;
     private Component resolver;
     private Component router;
@@ -50,8 +50,8 @@ class DoctorIT {
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
-        folder = temporary;
-        kafka = EmbeddedKafka.launch(folder.resolve("kafka"), 0);
+        directory = temporary;
+        kafka = EmbeddedKafka.launch(directory.resolve("kafka"), 0);
         assertThat(run("topics", "init").code()).isZero();
         resolver = component(Component.Kind.RESOLVER);
         router = component(Component.Kind.ROUTER);
@@ -262,7 +262,7 @@ class DoctorIT {
                         Optional.empty(),
                         Map.of(
                                 "data",
-                                folder.toString(),
+                                directory.toString(),
                                 "kafka.bootstrap-servers",
                                 kafka.bootstrapServers(),
                                 "edge.subscribe-timeout",

@@ -143,9 +143,9 @@ class HereaboutsTest {
     }
 
     @Test
-    void shouldReadWithoutWritingAndWithoutKafka(@TempDir Path folder) throws Exception {
+    void shouldReadWithoutWritingAndWithoutKafka(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(
-                folder.resolve("world.geojson"),
+                directory.resolve("world.geojson"),
                 """
                 {"type": "FeatureCollection", "features": [
                   {"type": "Feature", "id": "a", "geometry": {"type": "Point", "coordinates": [1, 2]}},
@@ -165,8 +165,8 @@ class HereaboutsTest {
     }
 
     @Test
-    void shouldPrintUtf8WithoutALocale(@TempDir Path folder) throws Exception {
-        Path file = Files.writeString(folder.resolve("roads.csv"), "id,lon,lat,is\na,1,2,stra\u00dfe\n");
+    void shouldPrintUtf8WithoutALocale(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("roads.csv"), "id,lon,lat,is\na,1,2,stra\u00dfe\n");
         ProcessBuilder command = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
@@ -194,9 +194,9 @@ class HereaboutsTest {
     }
 
     @Test
-    void shouldTellWhatWasRepaired(@TempDir Path folder) throws Exception {
+    void shouldTellWhatWasRepaired(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(
-                folder.resolve("bow.csv"),
+                directory.resolve("bow.csv"),
                 "id;shape\nbow;POLYGON ((0 0, 1 1, 1 0, 0 1, 0 0))\nline;LINESTRING (1 1, 1 1)\n");
         String[] dryRun = {
             "world",
@@ -226,9 +226,9 @@ class HereaboutsTest {
     }
 
     @Test
-    void shouldTellOfAnIdThatIsThereTwice(@TempDir Path folder) throws Exception {
+    void shouldTellOfAnIdThatIsThereTwice(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(
-                folder.resolve("poles.csv"), "id,lon,lat,is\na,1,2,old\nb,1,2,k\na,3,4,new\na,3,4,new\n");
+                directory.resolve("poles.csv"), "id,lon,lat,is\na,1,2,old\nb,1,2,k\na,3,4,new\na,3,4,new\n");
         assertThat(run(
                         "world",
                         "import",

@@ -21,11 +21,11 @@ class PerfSmokeIT {
     private static final Pattern LIMIT = Pattern.compile("\"measured\" : [0-9.E-]+");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldFindNothingWorseThanWhatWasCommitted() throws Exception {
-        Path result = folder.resolve("smoke.json");
+        Path result = directory.resolve("smoke.json");
 
         expect(0, "perf", "smoke", "--out", result.toString());
 
@@ -37,7 +37,7 @@ class PerfSmokeIT {
                         "\"mapping, 100 neighborhoods of 20, fan-out 10: equal answers\"",
                         "\"index, FilterIndex, right answers\"");
         // the same, compared with ratios that were a tenth
-        Path tenth = folder.resolve("tenth.json");
+        Path tenth = directory.resolve("tenth.json");
         Files.writeString(
                 tenth,
                 LIMIT.matcher(json)

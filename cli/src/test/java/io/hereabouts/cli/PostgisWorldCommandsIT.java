@@ -40,10 +40,10 @@ final class PostgisWorldCommandsIT {
     }
 
     @Test
-    void shouldImportRowsByOwnRulesAndDeleteThoseThatAreGone(@TempDir Path folder) throws Exception {
+    void shouldImportRowsByOwnRulesAndDeleteThoseThatAreGone(@TempDir Path directory) throws Exception {
         String rules = "--osm-mapping="
                 + Files.writeString(
-                        folder.resolve("rules.json"),
+                        directory.resolve("rules.json"),
                         """
                 {"rules": [{"keys": ["amenity"], "category": "furniture/{value}"}]}""");
         String benches =

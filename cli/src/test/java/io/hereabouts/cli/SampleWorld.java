@@ -31,9 +31,9 @@ final class SampleWorld {
     private SampleWorld() {}
 
     /** Writes the world, near.json for the detectors in z1, and unknown.json for those in what there is not. */
-    static void write(Path folder) throws IOException {
-        Files.writeString(folder.resolve("world.geojson"), WORLD);
-        Files.writeString(folder.resolve("near.json"), DESCRIPTOR);
-        Files.writeString(folder.resolve("unknown.json"), DESCRIPTOR.replace("z1", "z9"));
+    static void write(Path directory) throws IOException {
+        Files.writeString(directory.resolve("world.geojson"), WORLD);
+        Files.writeString(directory.resolve("near.json"), DESCRIPTOR);
+        Files.writeString(directory.resolve("unknown.json"), DESCRIPTOR.replace("z1", "z9"));
     }
 }

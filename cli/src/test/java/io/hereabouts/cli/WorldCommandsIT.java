@@ -31,15 +31,15 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WorldCommandsIT {
 
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
     private EmbeddedStack stack;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
-        folder = temporary;
-        SampleWorld.write(folder);
+        directory = temporary;
+        SampleWorld.write(directory);
         Map<String, String> settings =
-                Map.of("data", folder.resolve("data").toString(), "kafka.port", "0", "mqtt.port", "0");
+                Map.of("data", directory.resolve("data").toString(), "kafka.port", "0", "mqtt.port", "0");
         stack = EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry());
     }
 
@@ -152,7 +152,7 @@ class WorldCommandsIT {
         assertThat(kafka("world", "list", "--category", "detector", "--json").out())
                 .contains("\"properties\":{\"kind\":\"detector\"}");
 
-        Path file = folder.resolve("export.geojson.gz");
+        Path file = directory.resolve("export.geojson.gz");
         assertThat(kafka("world", "export", "-o", file.toString()).code()).isZero();
         String exported = kafka("world", "export", "--format", "geojson-seq").out();
         assertThat(kafka("world", "export", "--category", "detector").out())
@@ -185,8 +185,8 @@ class WorldCommandsIT {
     @Order(23)
     void shouldDeleteAllThatIsNamedOrNothing() throws Exception {
         kafka("world", "import", poles("mast/", "1", "2", "3").toString(), "--category", "tall");
-        String file =
-                Files.writeString(folder.resolve("ids.txt"), "mast/1\nmast/2\n").toString();
+        String file = Files.writeString(directory.resolve("ids.txt"), "mast/1\nmast/2\n")
+                .toString();
 
         assertUsage(
                 kafka("world", "delete", "mast/9", "mast/1", "mast/8"),
@@ -206,7 +206,7 @@ class WorldCommandsIT {
             lines.append("{\"type\": \"Feature\", \"id\": \"" + prefix + number + "\", \"properties\": {\"n\": "
                     + number + "}, \"geometry\": {\"type\": \"Point\", \"coordinates\": [10, " + number + "]}}\n");
         }
-        return Files.writeString(folder.resolve("poles" + numbers.length + prefix.length() + ".geojson"), lines);
+        return Files.writeString(directory.resolve("poles" + numbers.length + prefix.length() + ".geojson"), lines);
     }
 
     @Test
@@ -233,7 +233,7 @@ class WorldCommandsIT {
     void shouldDrawWhatTheDocumentationShows() throws Exception {
         CommandResult imported = kafka("world", "import", "--manifest", "../docs/examples/town.world.json", "--json");
         assertThat(imported.json().path("entities").asInt()).as(imported.err()).isEqualTo(21);
-        Path picture = folder.resolve("picture.svg");
+        Path picture = directory.resolve("picture.svg");
         for (String name : List.of("stops-next-door", "street-festival", "sensors-without-parking")) {
             CommandResult drawn =
                     kafka("resolve", "../docs/examples/neighborhoods/" + name + ".json", "--svg", picture.toString());
@@ -262,6 +262,6 @@ class WorldCommandsIT {
     }
 
     private String path(String name) {
-        return folder.resolve(name).toString();
+        return directory.resolve(name).toString();
     }
 }

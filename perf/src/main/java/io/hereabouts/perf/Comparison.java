@@ -1,5 +1,10 @@
 package io.hereabouts.perf;
 
+import io.hereabouts.perf.harness.Environment;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.Report;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Target;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +47,7 @@ public final class Comparison {
     /** What became worse, a line each. */
     public List<String> worse() {
         List<String> worse = new ArrayList<>();
-        if (!after.balances()) {
+        if (!after.invariantsHold()) {
             worse.add("the books do not balance");
         }
         Map<String, Target> now = new LinkedHashMap<>();

@@ -1,5 +1,11 @@
 package io.hereabouts.perf;
 
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Scenario;
+import io.hereabouts.perf.harness.Target;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +75,9 @@ public final class Smoke {
                 progress.line(part.name() + (attempt == 1 ? "" : ", again"));
                 Result run = part.run().now();
                 String prefix = part.name() + (attempt == 1 ? "" : " " + attempt) + ", ";
-                run.books().forEach(book -> result.book(prefix + book.of(), book.expected(), book.actual()));
+                run.invariants()
+                        .forEach(invariant ->
+                                result.invariant(prefix + invariant.of(), invariant.expected(), invariant.actual()));
                 for (int i = 0; i < best.size(); i++) {
                     best.set(i, Math.min(best.get(i), part.ratios().get(i).best(run)));
                 }

@@ -1,7 +1,4 @@
-/**
- * How a measurement is done, whatever it measures: a scenario, rounds of a candidate and a baseline in turn, a result
- * with its environment, its books and its targets.
- */
+/** The {@code hereabouts perf} command, with {@code smoke} and {@code compare}, which work on results of any benchmark. */
 @NullMarked
 package io.hereabouts.perf;
 

@@ -2,15 +2,18 @@ package io.hereabouts.perf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.perf.harness.Report;
+import io.hereabouts.perf.harness.Result;
+
 /** What every result of two rounds has to have. */
-final class Balance {
+public final class Balance {
 
     private Balance() {}
 
     /** Prints the result; its books balance, and it has a positive figure for each round. */
-    static void assertBalanced(Result result) {
+    public static void assertBalanced(Result result) {
         System.out.println(Report.text(result));
-        assertThat(result.books())
+        assertThat(result.invariants())
                 .isNotEmpty()
                 .allSatisfy(b -> assertThat(b.actual()).as(b.of()).isEqualTo(b.expected()));
         assertThat(result.figures())

@@ -3,6 +3,11 @@ package io.hereabouts.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.perf.harness.Environment;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Scenario;
+import io.hereabouts.perf.harness.Target;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,9 +23,9 @@ class ComparisonTest {
             result.figure(figure).target(Target.atMost(10, figure));
         });
         result.figure(new Measurement("rate", "records/s", List.of(1000.0 * delivered)));
-        Result built = result.book("deliveries", 3, delivered).build();
+        Result built = result.invariant("deliveries", 3, delivered).build();
         return new Result(
-                built.scenario(), where, List.of(), built.figures(), built.books(), built.targets(), List.of());
+                built.scenario(), where, List.of(), built.figures(), built.invariants(), built.targets(), List.of());
     }
 
     private static Result result(double cpu) {

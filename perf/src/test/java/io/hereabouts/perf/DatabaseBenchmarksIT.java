@@ -3,16 +3,19 @@ package io.hereabouts.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.perf.postgis.MappingBenchmark;
-import io.hereabouts.perf.postgis.MappingParameters;
-import io.hereabouts.perf.postgis.PaperBenchmark;
-import io.hereabouts.perf.postgis.PaperExperiment;
-import io.hereabouts.perf.postgis.PaperParameters;
-import io.hereabouts.perf.postgis.PostgisServer;
-import io.hereabouts.perf.postgis.RealBenchmark;
-import io.hereabouts.perf.postgis.RealParameters;
-import io.hereabouts.perf.postgis.ResolveBenchmark;
-import io.hereabouts.perf.postgis.ResolveParameters;
+import io.hereabouts.perf.harness.Invariant;
+import io.hereabouts.perf.harness.PostgisServer;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Target;
+import io.hereabouts.perf.papers.BerlinBenchmark;
+import io.hereabouts.perf.papers.MappingBenchmark;
+import io.hereabouts.perf.papers.MappingParameters;
+import io.hereabouts.perf.papers.PaperExperiment;
+import io.hereabouts.perf.papers.PaperParameters;
+import io.hereabouts.perf.papers.RealParameters;
+import io.hereabouts.perf.papers.SyntheticBenchmark;
+import io.hereabouts.perf.world.ResolveBenchmark;
+import io.hereabouts.perf.world.ResolveParameters;
 import io.hereabouts.testkit.city.RealCity;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import java.nio.file.Path;
@@ -20,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** As {@link BenchmarksIT}, of the measurements that ask a database. */
+/** As the other benchmark tests, of the measurements that ask a database. */
 class DatabaseBenchmarksIT {
 
     private static final int SEED = 17;
@@ -34,9 +37,9 @@ class DatabaseBenchmarksIT {
 
         Balance.assertBalanced(result);
         // six small cases of eight questions, seven large ones of two; two rounds, and a warm-up of four turns
-        assertThat(result.books())
-                .contains(new BookEntry("2,000: answers of PostGIS as in memory", 2 * 62 + 4 * 13, 2 * 62 + 4 * 13))
-                .contains(new BookEntry("2,000: answers of SQL as in memory", 2 * 62 + 4 * 13, 2 * 62 + 4 * 13));
+        assertThat(result.invariants())
+                .contains(new Invariant("2,000: answers of PostGIS as in memory", 2 * 62 + 4 * 13, 2 * 62 + 4 * 13))
+                .contains(new Invariant("2,000: answers of SQL as in memory", 2 * 62 + 4 * 13, 2 * 62 + 4 * 13));
         assertThat(result.figures()).hasSize(13 * 6);
         assertThat(result.targets()).hasSize(13 + 9);
     }
@@ -44,13 +47,14 @@ class DatabaseBenchmarksIT {
     /** The shapes themselves need more time than a test has: {@code perf paper} exits 1 if they are others. */
     @Test
     void shouldRepeatTheExperimentsOfThePaper() throws Exception {
-        Result result = PaperBenchmark.run(
+        Result result = SyntheticBenchmark.run(
                 new PaperParameters(SEED, List.of(PaperExperiment.values()), 2, 20, 100, 2_000),
                 PostgisServer.of(null),
                 System.out::println);
 
         Balance.assertBalanced(result);
-        assertThat(result.books()).contains(new BookEntry("size, 100 entities of a filter: right answers", 100, 100));
+        assertThat(result.invariants())
+                .contains(new Invariant("size, 100 entities of a filter: right answers", 100, 100));
         assertThat(result.targets()).hasSize(7 * 3);
         assertThat(result.targets())
                 .filteredOn(target -> target.unit().equals("places"))
@@ -68,18 +72,19 @@ class DatabaseBenchmarksIT {
             return;
         }
 
-        Result result = RealBenchmark.run(
+        Result result = BerlinBenchmark.run(
                 new RealParameters(SEED, data.get(), 40, 100, 5_000, 2),
                 PostgisServer.of(null),
                 Optional.empty(),
                 System.out::println);
 
-        assertThat(result.books())
-                .allSatisfy(book -> assertThat(book.actual()).as(book.of()).isEqualTo(book.expected()))
-                .contains(new BookEntry("publishers with equal answers", 100, 100))
-                .filteredOn(book -> book.of().equals("router: deliveries"))
+        assertThat(result.invariants())
+                .allSatisfy(invariant ->
+                        assertThat(invariant.actual()).as(invariant.of()).isEqualTo(invariant.expected()))
+                .contains(new Invariant("publishers with equal answers", 100, 100))
+                .filteredOn(invariant -> invariant.of().equals("router: deliveries"))
                 .singleElement()
-                .satisfies(book -> assertThat(book.actual()).isGreaterThan(5_000));
+                .satisfies(invariant -> assertThat(invariant.actual()).isGreaterThan(5_000));
         // the others are rates, which a busy machine may not reach
         assertThat(result.targets()).hasSize(3).first().matches(Target::met);
         assertThat(result.figures().get(0).rounds()).hasSize(2);

@@ -3,6 +3,11 @@ package io.hereabouts.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.perf.harness.Invariant;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Scenario;
+import io.hereabouts.perf.harness.Target;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -22,7 +27,7 @@ class SmokeTest {
                 () -> Result.of(new Scenario("x", 1, Map.of()))
                         .figure(new Measurement("a", "µs", List.of(next.removeFirst())))
                         .figure(new Measurement("b", "µs", List.of(2.0, 1.0)))
-                        .book("all", 3, next.isEmpty() ? 3 : 2)
+                        .invariant("all", 3, next.isEmpty() ? 3 : 2)
                         .build(),
                 List.of(RATIO));
     }
@@ -43,7 +48,7 @@ class SmokeTest {
         Result result = run(before(3), part(new Double[] {9.0, 3.0}));
 
         assertThat(result.targets()).containsExactly(new Target("a ÷ b", "×", 10, 3));
-        assertThat(result.books()).containsExactly(new BookEntry("part, all", 3, 3));
+        assertThat(result.invariants()).containsExactly(new Invariant("part, all", 3, 3));
         assertThat(Comparison.of(before(3), result, 1.3).worse()).isEmpty();
     }
 
@@ -52,7 +57,7 @@ class SmokeTest {
         Result result = run(before(2), part(new Double[] {4.0}, new Double[] {2.5}));
 
         assertThat(result.targets()).containsExactly(new Target("a ÷ b", "×", 10, 2.5));
-        assertThat(result.books()).extracting(BookEntry::of).containsExactly("part, all", "part 2, all");
+        assertThat(result.invariants()).extracting(Invariant::of).containsExactly("part, all", "part 2, all");
     }
 
     @Test
@@ -67,7 +72,7 @@ class SmokeTest {
     void shouldNotForgetBooksOfAnEarlierAttempt() throws Exception {
         Result result = run(before(2), part(new Double[] {4.0}, new Double[] {2.5}));
 
-        assertThat(result.balances()).isFalse();
+        assertThat(result.invariantsHold()).isFalse();
     }
 
     @Test

@@ -1,0 +1,5 @@
+/** Commands for operators: diagnosis, Kafka topics, passwords. */
+@NullMarked
+package io.hereabouts.cli.admin;
+
+import org.jspecify.annotations.NullMarked;

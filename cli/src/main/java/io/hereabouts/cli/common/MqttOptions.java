@@ -1,0 +1,110 @@
+package io.hereabouts.cli.common;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** How a command connects to an edge; the flags are those of mosquitto_sub and mosquitto_pub. */
+public final class MqttOptions {
+
+    private static final int MAX_16_BITS = 65_535;
+    private static final int PLAIN_PORT = 1_883;
+    private static final int TLS_PORT = 8_883;
+
+    // -h is the host, as in mosquitto's commands
+    @Option(names = "--help", usageHelp = true, description = "show this help")
+    @SuppressWarnings("UnusedVariable")
+    private boolean help;
+
+    @Option(
+            names = {"-h", "--host"},
+            paramLabel = "HOST",
+            defaultValue = "${env:HEREABOUTS_MQTT_HOST:-127.0.0.1}",
+            description = "host of the edge; default ${DEFAULT-VALUE}")
+    private String host = "127.0.0.1";
+
+    @Option(
+            names = {"-p", "--port"},
+            paramLabel = "PORT",
+            defaultValue = "${env:HEREABOUTS_MQTT_PORT}",
+            description = "port of the edge; default 1883, by TLS 8883")
+    private @Nullable Integer port;
+
+    @Option(
+            names = {"-i", "--id"},
+            paramLabel = "CLIENT",
+            description = "client id; default: a random one")
+    private @Nullable String clientId;
+
+    @Mixin
+    private MqttSecurityOptions access;
+
+    @Option(
+            names = {"-k", "--keepalive"},
+            paramLabel = "SECONDS",
+            defaultValue = "60",
+            description = "keep-alive; default ${DEFAULT-VALUE}")
+    private int keepAlive;
+
+    @Option(
+            names = {"-q", "--qos"},
+            paramLabel = "QOS",
+            defaultValue = "0",
+            description = "quality of service; default ${DEFAULT-VALUE}")
+    private int qos;
+
+    public MqttQos qos() throws InputException {
+        MqttQos found = MqttQos.fromCode(qos);
+        if (found == null) {
+            throw new InputException("-q is " + qos + ", expected 0, 1 or 2");
+        }
+        return found;
+    }
+
+    public int keepAlive() throws InputException {
+        if (keepAlive < 0 || keepAlive > MAX_16_BITS) {
+            throw new InputException("-k is " + keepAlive + ", expected 0 to " + MAX_16_BITS + " seconds");
+        }
+        return keepAlive;
+    }
+
+    public boolean isEncrypted() {
+        return access.isEncrypted();
+    }
+
+    /** Sets the port, for a command whose default depends on its settings. */
+    public void port(int port) {
+        this.port = port;
+    }
+
+    private int port() {
+        if (port != null) {
+            return port;
+        }
+        return isEncrypted() ? TLS_PORT : PLAIN_PORT;
+    }
+
+    /** Sets the host, for a command whose default depends on its settings. */
+    public void host(String host) {
+        this.host = host;
+    }
+
+    /** {@code host:port}. */
+    public String address() {
+        return host + ":" + port();
+    }
+
+    public Mqtt5ClientBuilder client() throws InputException {
+        if (port() < 1 || port() > MAX_16_BITS) {
+            throw new InputException("-p is " + port() + ", expected 1 to " + MAX_16_BITS);
+        }
+        return access.applyTo(Mqtt5Client.builder()
+                .identifier(clientId == null ? "hereabouts-" + UUID.randomUUID() : clientId)
+                .serverHost(host)
+                .serverPort(port()));
+    }
+}

@@ -1,0 +1,75 @@
+package io.hereabouts.cli.common;
+
+import com.hivemq.client.mqtt.MqttClientSslConfig;
+import com.hivemq.client.mqtt.MqttClientSslConfigBuilder;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Who a command is to an edge, and how it knows that it is the right edge; the flags are those of mosquitto_pub. */
+public final class MqttSecurityOptions {
+
+    @Option(
+            names = {"-u", "--username"},
+            paramLabel = "NAME",
+            defaultValue = "${env:HEREABOUTS_MQTT_USERNAME}",
+            description = "user name")
+    private @Nullable String username;
+
+    @Option(
+            names = {"-P", "--pw"},
+            paramLabel = "PASSWORD",
+            defaultValue = "${env:HEREABOUTS_MQTT_PASSWORD}",
+            showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
+            description = "password or token; others on this host do not see it if it is in HEREABOUTS_MQTT_PASSWORD")
+    private @Nullable String password;
+
+    @Option(
+            names = {"--tls", "--tls-use-os-certs"},
+            description = "connect by TLS, and trust the authorities that Java trusts")
+    private boolean tls;
+
+    @Option(names = "--cafile", paramLabel = "FILE", description = "connect by TLS, and trust these certificates; PEM")
+    private @Nullable Path authorities;
+
+    @Option(names = "--cert", paramLabel = "FILE", description = "certificate of the client, for --key; PEM")
+    private @Nullable Path certificate;
+
+    @Option(names = "--key", paramLabel = "FILE", description = "key of the client, not encrypted; PKCS #8 in PEM")
+    private @Nullable Path key;
+
+    public boolean isEncrypted() {
+        return tls || authorities != null || certificate != null || key != null;
+    }
+
+    /** Adds this to a client that is to be. */
+    public Mqtt5ClientBuilder applyTo(Mqtt5ClientBuilder client) throws InputException {
+        Mqtt5ClientBuilder known = isEncrypted() ? client.sslConfig(encryption()) : client;
+        if (username == null && password == null) {
+            return known;
+        }
+        if (password == null) {
+            return known.simpleAuth().username(String.valueOf(username)).applySimpleAuth();
+        }
+        var auth = known.simpleAuth().password(password.getBytes(StandardCharsets.UTF_8));
+        return username == null
+                ? auth.applySimpleAuth()
+                : auth.username(username).applySimpleAuth();
+    }
+
+    private MqttClientSslConfig encryption() throws InputException {
+        MqttClientSslConfigBuilder config = MqttClientSslConfig.builder();
+        if (authorities != null) {
+            config = config.trustManagerFactory(PemFiles.trust(authorities));
+        }
+        if (certificate == null && key == null) {
+            return config.build();
+        }
+        if (certificate == null || key == null) {
+            throw new InputException("expected --cert and --key together");
+        }
+        return config.keyManagerFactory(PemFiles.identity(certificate, key)).build();
+    }
+}

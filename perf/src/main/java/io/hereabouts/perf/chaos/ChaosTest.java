@@ -1,0 +1,235 @@
+package io.hereabouts.perf.chaos;
+
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.testkit.city.SeededCity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * {@code perf ledger}: a schedule of faults under a steady load, and the books of it. Each fault has a page of its own, which
+ * is closed when the stack is well again and nothing is under way.
+ */
+public final class ChaosTest {
+
+    private static final int CITY_SIZE = 10;
+    private static final int QOS = 3;
+    private static final long POLL_MILLIS = 100;
+
+    /** Nothing being late for so long means that a fault is over. */
+    private static final Duration STABLE = Duration.ofMillis(2_500);
+
+    /** Nothing having come for so long means that nothing of QoS 0 will. */
+    private static final Duration QUIET = Duration.ofSeconds(3);
+
+    /** So long a stack may take to be well again, of itself; and so long copies may be under way. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    /**
+     * What was handed over in a commit interval of 1 s, with as much again because the machine may be slow. What is under way to an
+     * edge or its clients is less.
+     */
+    private static final double IN_DOUBT_SECONDS = 2;
+
+    private static final int LINES_SHOWN = 10;
+
+    private final Progress progress;
+    private final ChaosStack stack;
+    private final ChaosLoad load;
+    private final PublishLoop publishLoop;
+    private final DropCounters counters = new DropCounters();
+    private final Result.Builder result;
+    private final List<QosTotals> sums =
+            new ArrayList<>(IntStream.range(0, QOS).mapToObj(QosTotals::empty).toList());
+    private final Map<Fault, List<Double>> recoveries = new EnumMap<>(Fault.class);
+    private final List<String> violations = new ArrayList<>();
+    private Map<DropCounters.Drop, Long> countedBefore = Map.of();
+    private boolean givenUp;
+
+    private ChaosTest(
+            ChaosStack stack, ChaosLoad load, PublishLoop publishLoop, Result.Builder result, Progress progress) {
+        this.stack = stack;
+        this.load = load;
+        this.publishLoop = publishLoop;
+        this.result = result;
+        this.progress = progress;
+    }
+
+    /**
+     * Starts a stack, lets the schedule happen, and stops it.
+     *
+     * @throws MeasurementException if something does not start
+     */
+    public static Result run(LedgerParameters parameters, Progress progress)
+            throws MeasurementException, InterruptedException {
+        List<Step> schedule = Schedule.of(
+                parameters.seed(),
+                parameters.faults(),
+                LedgerParameters.EDGES,
+                LedgerParameters.ROUTERS,
+                Math.toIntExact(TimeUnit.MINUTES.toSeconds(parameters.minutes())));
+        schedule.forEach(step -> progress.line(step.toString()));
+        Result.Builder result = Result.of(parameters.scenario());
+        SeededCity city = SeededCity.generate(parameters.seed(), CITY_SIZE);
+        try (ChaosStack stack = ChaosStack.start(city, parameters, progress)) {
+            List<MqttAddress> edges = IntStream.range(0, LedgerParameters.EDGES)
+                    .mapToObj(stack::address)
+                    .toList();
+            try (ChaosLoad load = ChaosLoad.open(city, parameters.seed(), edges);
+                    PublishLoop publishLoop = new PublishLoop(load, parameters.rate())) {
+                return new ChaosTest(stack, load, publishLoop, result, progress).run(schedule);
+            }
+        }
+    }
+
+    private Result run(List<Step> schedule) throws MeasurementException, InterruptedException {
+        long begin = System.nanoTime();
+        for (Step step : schedule) {
+            run(step, begin);
+            if (givenUp) {
+                result.note("given up after step " + step.number() + " of " + schedule.size());
+                break;
+            }
+        }
+        return report((System.nanoTime() - begin) / 1e9);
+    }
+
+    private void run(Step step, long begin) throws MeasurementException, InterruptedException {
+        FaultWindow window = publishLoop.begin();
+        long due = begin + TimeUnit.SECONDS.toNanos(step.at());
+        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+        await(step, "calm before it", () -> isStable(window.begin()));
+        counters.scrape(stack.edges());
+        long then = System.nanoTime();
+        FaultInjector.inject(step, stack, () -> counters.scrape(stack.edges()));
+        await(step, "well after it", () -> stack.problem().isEmpty());
+        long well = System.nanoTime();
+        await(step, "calm after it", () -> isStable(well));
+        double recovery = Math.max(well, publishLoop.lastLate()) - then;
+        publishLoop.pause();
+        double seconds = window.seconds();
+        if (!settles(window)) {
+            giveUp(step, "all of QoS 1 and 2 came, each publisher being answered");
+        }
+        close(step, window, then, seconds, recovery / 1e9);
+    }
+
+    private boolean isStable(long since) {
+        return publishLoop.watched() - Math.max(publishLoop.lastLate(), since) > STABLE.toNanos();
+    }
+
+    /** Waits for what is under way; whether all of QoS 1 and 2 came. */
+    private boolean settles(FaultWindow window) throws InterruptedException {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (System.nanoTime() - end < 0) {
+            load.settleQos0();
+            if (load.isAnswered() && window.isComplete() && System.nanoTime() - load.lastArrival() > QUIET.toNanos()) {
+                return true;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        return false;
+    }
+
+    private void close(Step step, FaultWindow window, long then, double seconds, double recovery)
+            throws InterruptedException {
+        counters.scrape(stack.edges());
+        Map<DropCounters.Drop, Long> counted = counters.sums();
+        Map<DropCounters.Drop, Long> inWindow = new HashMap<>(counted);
+        countedBefore.forEach((drop, count) -> inWindow.merge(drop, -count, Long::sum));
+        countedBefore = counted;
+        long cut = step.fault() != Fault.CUT
+                ? 0
+                : window.inCutConnections(
+                        then - TimeUnit.SECONDS.toNanos(1),
+                        then + TimeUnit.SECONDS.toNanos(1),
+                        client -> ChaosLoad.isOf(client, step.part().index(), LedgerParameters.EDGES));
+        List<QosTotals> perQos = window.close(inWindow, cut);
+        recoveries.computeIfAbsent(step.fault(), f -> new ArrayList<>()).add(recovery);
+        progress.line(String.format(
+                Locale.ROOT, "%2d  %s: well and nothing late after %.1f s", step.number(), step.what(), recovery));
+        List<String> lines = new ArrayList<>(window.violations());
+        for (QosTotals totals : perQos) {
+            double perSecond = (totals.expected() + totals.doubtful()) / seconds;
+            long bound = Math.round(perSecond * IN_DOUBT_SECONDS / LedgerParameters.EDGES);
+            sums.set(totals.qos(), sums.get(totals.qos()).plus(totals));
+            progress.line("    " + totals);
+            lines.addAll(totals.violations(step.fault(), bound));
+        }
+        window.missed().stream().limit(LINES_SHOWN).forEach(line -> progress.line("    missing: " + line));
+        lines.stream().limit(LINES_SHOWN).forEach(line -> progress.line("    WRONG: " + line));
+        lines.forEach(line -> violations.add("step " + step.number() + ", " + step.what() + ": " + line));
+    }
+
+    private Result report(double seconds) {
+        for (QosTotals totals : sums) {
+            result.note(totals.toString());
+        }
+        result.note(load.late()
+                + " copies came after their page was closed, of publications in doubt or counted as dropped");
+        violations.stream().limit(2L * LINES_SHOWN).forEach(line -> result.note("WRONG: " + line));
+        result.figure(one("run", "s", seconds)).figure(one("publications", "", load.published()));
+        recoveries.forEach((fault, times) ->
+                result.figure(new Measurement(fault + ", from the fault until well and nothing late", "s", times)));
+        for (QosTotals totals : sums) {
+            String name = "QoS " + totals.qos();
+            totals.dropped().forEach((reason, count) -> result.figure(copies(name + ", dropped: " + reason, count)));
+            result.figure(copies(name + ", in doubt", totals.doubtful()))
+                    .figure(copies(
+                            name + ", repeats with the same publication-id",
+                            totals.duplicates().sameId()))
+                    .figure(copies(
+                            name + ", repeats, taken twice", totals.duplicates().acceptedTwice()))
+                    .invariant(
+                            name + ": delivered + dropped",
+                            totals.expected(),
+                            totals.delivered() + totals.totalDropped());
+        }
+        long lateDuplicates = load.lateDuplicates(2);
+        return result.invariant("QoS 2: repeats after the page was closed", 0, lateDuplicates)
+                .invariant("sessions lost", 0, load.sessionsLost())
+                .invariant("broken promises", 0, violations.size())
+                .build();
+    }
+
+    private static Measurement one(String of, String unit, double value) {
+        return new Measurement(of, unit, List.of(value));
+    }
+
+    private static Measurement copies(String of, long count) {
+        return one(of, "copies", (double) count);
+    }
+
+    private interface Condition {
+        boolean holds() throws InterruptedException;
+    }
+
+    private void await(Step step, String what, Condition condition) throws InterruptedException {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.holds()) {
+            publishLoop.check();
+            if (System.nanoTime() - end > 0) {
+                giveUp(step, what + ": " + stack.problem().orElse("copies are late"));
+                return;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Nothing more can be learned from this stack. */
+    private void giveUp(Step step, String what) {
+        givenUp = true;
+        violations.add(
+                "step " + step.number() + ", " + step.what() + ": not within " + TIMEOUT.toSeconds() + " s: " + what);
+    }
+}

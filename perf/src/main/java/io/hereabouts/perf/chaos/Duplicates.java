@@ -1,0 +1,50 @@
+package io.hereabouts.perf.chaos;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntPredicate;
+
+/**
+ * Copies that came again, by QoS, and what tells the client so. Thread-safe.
+ *
+ * <p>A copy that repeats an earlier one with the same {@code publication-id} is <em>marked</em>. One with another id is of a
+ * publication that was taken twice: its publisher sent it again because its connection was lost before it had an answer.
+ */
+final class Duplicates {
+
+    private final Map<Long, String> ids = new HashMap<>();
+    private final long[] sameId = new long[3];
+    private final Map<Integer, long[]> otherId = new HashMap<>();
+
+    /**
+     * A copy came.
+     *
+     * @param qos that it came with
+     * @return whether it is the first
+     */
+    synchronized boolean record(int publication, int client, int qos, String publicationId) {
+        String before = ids.putIfAbsent((long) publication << Integer.SIZE | client, publicationId);
+        if (before == null) {
+            return true;
+        }
+        if (before.equals(publicationId)) {
+            sameId[qos]++;
+        } else {
+            otherId.computeIfAbsent(publication, p -> new long[3])[qos]++;
+        }
+        return false;
+    }
+
+    /** With the publication-id of the first. */
+    synchronized long sameId(int qos) {
+        return sameId[qos];
+    }
+
+    /** With another publication-id, of those publications. */
+    synchronized long otherId(int qos, IntPredicate publications) {
+        return otherId.entrySet().stream()
+                .filter(e -> publications.test(e.getKey()))
+                .mapToLong(e -> e.getValue()[qos])
+                .sum();
+    }
+}

@@ -1,0 +1,141 @@
+package io.hereabouts.perf.chaos;
+
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClient.Outcome;
+import io.hereabouts.replay.mqtt.MqttAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A client that publishes at one QoS, and knows what it may conclude from an answer, or from none. Its session outlives its
+ * connections. Thread-safe.
+ */
+final class Publisher implements AutoCloseable {
+
+    /**
+     * What was written to a connection so long before it ended may not have arrived; a message of QoS 0 gets no answer that
+     * would tell.
+     */
+    private static final long IN_DOUBT_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final String name;
+    private final int qos;
+    private final MqttClient client;
+    private final AtomicInteger connectionsLost;
+    private final AtomicInteger unanswered = new AtomicInteger();
+    private final Deque<Sent> sent = new ArrayDeque<>();
+    private final ExecutorService sender = Executors.newSingleThreadExecutor(work -> {
+        Thread thread = new Thread(work, "ledger-publisher");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private record Sent(FaultWindow window, int publication, long at, int connectionsLost) {}
+
+    private Publisher(String name, int qos, MqttClient client, AtomicInteger connectionsLost) {
+        this.name = name;
+        this.qos = qos;
+        this.client = client;
+        this.connectionsLost = connectionsLost;
+    }
+
+    static Publisher connect(MqttAddress edge, String name, int qos, Runnable sessionLost)
+            throws MeasurementException, InterruptedException {
+        AtomicInteger connectionsLost = new AtomicInteger();
+        MqttClient client = MqttClient.connectPersistent(edge, name, m -> {}, new MqttClient.Session() {
+            @Override
+            public void connected(boolean sessionPresent) {
+                if (!sessionPresent) {
+                    sessionLost.run();
+                }
+            }
+
+            @Override
+            public void disconnected() {
+                connectionsLost.incrementAndGet();
+            }
+        });
+        return new Publisher(name, qos, client, connectionsLost);
+    }
+
+    String name() {
+        return name;
+    }
+
+    int qos() {
+        return qos;
+    }
+
+    /**
+     * Publishes, sooner or later and in this order; the page is told what becomes of it. Returns at once: a client may hold up
+     * who publishes while much is unanswered, and nobody else is to wait for that.
+     */
+    void publish(FaultWindow window, int publication, String topic, String entity) {
+        unanswered.incrementAndGet();
+        sender.execute(() -> send(window, publication, topic, entity));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // every outcome is told to the page
+    private void send(FaultWindow window, int publication, String topic, String entity) {
+        int before = connectionsLost.get();
+        client.send(Mqtt5Publish.builder()
+                        .topic(topic)
+                        .qos(MqttClient.qos(qos))
+                        .payload(String.valueOf(publication).getBytes(StandardCharsets.UTF_8))
+                        .userProperties(MqttClient.about(entity))
+                        .build())
+                .thenAccept(outcome -> {
+                    answered(new Sent(window, publication, System.nanoTime(), before), outcome);
+                    unanswered.decrementAndGet();
+                });
+    }
+
+    private void answered(Sent it, Outcome outcome) {
+        boolean sameConnection = connectionsLost.get() == it.connectionsLost();
+        if (outcome == Outcome.ACCEPTED && qos == 0) {
+            synchronized (sent) {
+                sent.add(it);
+            }
+        } else if (outcome == Outcome.ACCEPTED) {
+            it.window().accepted(it.publication(), !sameConnection);
+        } else if (outcome == Outcome.REFUSED && sameConnection) {
+            it.window().refused(it.publication());
+        } else {
+            it.window().inDoubt(it.publication());
+        }
+    }
+
+    /** Concludes what became of messages of QoS 0: they were sent if their connection was still there a second later. */
+    void settleQos0(long now) {
+        synchronized (sent) {
+            while (!sent.isEmpty() && now - sent.getFirst().at() > IN_DOUBT_NANOS) {
+                Sent it = sent.removeFirst();
+                if (connectionsLost.get() == it.connectionsLost()) {
+                    it.window().accepted(it.publication(), false);
+                } else {
+                    it.window().inDoubt(it.publication());
+                }
+            }
+        }
+    }
+
+    /** Whether it knows all that it will ever know. */
+    boolean isDone() {
+        synchronized (sent) {
+            return sent.isEmpty() && unanswered.get() == 0;
+        }
+    }
+
+    @Override
+    public void close() {
+        sender.shutdownNow();
+        client.close();
+    }
+}

@@ -1,0 +1,143 @@
+package io.hereabouts.perf.chaos;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What became of the copies of one QoS. Immutable.
+ *
+ * @param published publications of this QoS
+ * @param expected copies that are owed
+ * @param delivered those that came, repeats once
+ * @param dropped those that were counted as dropped, by reason
+ * @param overcounted drops that were counted beyond what is missing
+ * @param doubtful copies of publications whose publishers were told nothing; they owe nothing
+ * @param duplicates copies that came again
+ */
+record QosTotals(
+        int qos,
+        long published,
+        long expected,
+        long delivered,
+        SortedMap<String, Long> dropped,
+        long overcounted,
+        long doubtful,
+        DuplicateCounts duplicates) {
+
+    /**
+     * Copies that came again.
+     *
+     * @param sameId with the publication-id of the first
+     * @param acceptedTwice with another one, of a publication that was sent again after the connection was lost
+     * @param unexplained with another one, of any other publication
+     */
+    record DuplicateCounts(long sameId, long acceptedTwice, long unexplained) {
+        DuplicateCounts plus(DuplicateCounts other) {
+            return new DuplicateCounts(
+                    sameId + other.sameId, acceptedTwice + other.acceptedTwice, unexplained + other.unexplained);
+        }
+
+        long total() {
+            return sameId + acceptedTwice + unexplained;
+        }
+    }
+
+    QosTotals {
+        dropped = Collections.unmodifiableSortedMap(new TreeMap<>(dropped));
+    }
+
+    static QosTotals empty(int qos) {
+        return new QosTotals(qos, 0, 0, 0, new TreeMap<>(), 0, 0, new DuplicateCounts(0, 0, 0));
+    }
+
+    long totalDropped() {
+        return dropped.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Copies that neither came nor were counted as dropped. */
+    long unexplained() {
+        return expected - delivered - totalDropped();
+    }
+
+    QosTotals plus(QosTotals other) {
+        SortedMap<String, Long> reasons = new TreeMap<>(dropped);
+        other.dropped.forEach((reason, count) -> reasons.merge(reason, count, Long::sum));
+        return new QosTotals(
+                qos,
+                published + other.published,
+                expected + other.expected,
+                delivered + other.delivered,
+                reasons,
+                overcounted + other.overcounted,
+                doubtful + other.doubtful,
+                duplicates.plus(other.duplicates));
+    }
+
+    /**
+     * What is wrong with it.
+     *
+     * @param fault during which it was kept
+     * @param bound copies that can have been under way through one edge, or noted by it too late, when it was killed or cut off
+     */
+    List<String> violations(Fault fault, long bound) {
+        List<String> violations = new ArrayList<>();
+        boolean edgeKilled = fault == Fault.EDGE;
+        if (unexplained() > 0) {
+            violations.add(unexplained() + " copies neither came nor were counted as dropped");
+        }
+        // what the edge did not know to be written when a connection broke counts as dropped, and may have come
+        long uncertain = qos == 0 && fault == Fault.CUT ? bound : 0;
+        if (overcounted > uncertain && !fault.mayOvercountDrops()) {
+            violations.add(
+                    overcounted + " drops were counted beyond what is missing, at most " + uncertain + " may be");
+        }
+        if (duplicates.unexplained() > 0) {
+            violations.add(
+                    duplicates.unexplained() + " repeats with another publication-id, nothing having been sent again");
+        }
+        if (qos != 1 && !edgeKilled && duplicates.sameId() > 0) {
+            violations.add(duplicates.sameId() + " repeats, no edge having been killed");
+        }
+        if (qos == 2 && duplicates.acceptedTwice() > 0) {
+            violations.add(
+                    duplicates.acceptedTwice() + " repeats of publications taken twice, with another publication-id");
+        }
+        if (edgeKilled && duplicates.sameId() > bound) {
+            violations.add(duplicates.sameId() + " repeats of what was handed over, at most " + bound + " may be");
+        }
+        return violations.stream().map(line -> "QoS " + qos + ": " + line).toList();
+    }
+
+    /** The equation. */
+    @Override
+    public String toString() {
+        StringBuilder text = new StringBuilder();
+        text.append(String.format(
+                Locale.ROOT,
+                "QoS %d: %,d expected = %,d delivered + %,d dropped",
+                qos,
+                expected,
+                delivered,
+                totalDropped()));
+        if (!dropped.isEmpty()) {
+            text.append(' ').append(dropped);
+        }
+        if (unexplained() != 0) {
+            text.append(String.format(Locale.ROOT, " + %,d unexplained", unexplained()));
+        }
+        text.append(String.format(Locale.ROOT, "; %,d in doubt, %,d repeats", doubtful, duplicates.total()));
+        if (duplicates.total() > 0) {
+            text.append(String.format(
+                    Locale.ROOT,
+                    " (%,d with the same publication-id, %,d taken twice, %,d otherwise)",
+                    duplicates.sameId(),
+                    duplicates.acceptedTwice(),
+                    duplicates.unexplained()));
+        }
+        return text.toString();
+    }
+}

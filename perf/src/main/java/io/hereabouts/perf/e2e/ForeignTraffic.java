@@ -1,0 +1,49 @@
+package io.hereabouts.perf.e2e;
+
+import io.hereabouts.launcher.Wiring;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.schemas.kafka.TopicAdmin;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** What others publish on a running stack: it would be measured as well, so nothing is measured beside it. No state. */
+final class ForeignTraffic {
+
+    private static final Duration WATCHED = Duration.ofSeconds(1);
+
+    private ForeignTraffic() {}
+
+    /** @throws MeasurementException if publications come that are none of the measurement's */
+    static void refuse(Wiring wiring) throws MeasurementException, InterruptedException {
+        try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics());
+                Consumer<byte[], byte[]> consumer =
+                        new KafkaConsumer<>(wiring.kafka().consumer("perf-traffic"))) {
+            String topic = admin.asGrown().publications();
+            long before = end(consumer, topic);
+            TimeUnit.MILLISECONDS.sleep(WATCHED.toMillis());
+            long came = end(consumer, topic) - before;
+            if (came > 0) {
+                throw new MeasurementException("others use this stack: " + came + " publications came to " + topic
+                        + " in " + WATCHED.toSeconds() + " s; measure while nobody does, or a stack of its own");
+            }
+        } catch (KafkaException | ExecutionException | TimeoutException e) {
+            throw new MeasurementException("Kafka does not say what is published", e);
+        }
+    }
+
+    private static long end(Consumer<byte[], byte[]> consumer, String topic) {
+        List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
+                .map(partition -> new TopicPartition(topic, partition.partition()))
+                .toList();
+        return consumer.endOffsets(partitions).values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+}

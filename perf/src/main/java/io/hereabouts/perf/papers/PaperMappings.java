@@ -1,0 +1,206 @@
+package io.hereabouts.perf.papers;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.perf.harness.Interrupts;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.papers.PaperPoint.Mode;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Filter times and times to add a filter, in both modes. All places of an experiment are there at once and take turns, as
+ * memory and database do: what disturbs for longer than a turn, such as a new table being written to disk, is none of
+ * their growth.
+ */
+final class PaperMappings {
+
+    private static final int RATE = 100_000;
+    private static final int NEIGHBORHOODS = 100;
+    private static final int ENTITIES = 100;
+    /** Small, so that a million subscriptions have room. */
+    private static final int ENTITIES_OF_MANY = 10;
+
+    private static final int DRAWN = 50_000;
+    private static final int CHECKS = 100;
+    private static final int MIN_ADDS = 3;
+
+    private final PaperParameters parameters;
+    private final Connection connection;
+    private final Progress progress;
+
+    PaperMappings(PaperParameters parameters, Connection connection, Progress progress) {
+        this.parameters = parameters;
+        this.connection = connection;
+        this.progress = progress;
+    }
+
+    List<PaperPoint> measure(PaperExperiment experiment, List<Integer> xs) throws SQLException, InterruptedException {
+        List<Place> places = new ArrayList<>();
+        for (int x : xs) {
+            places.add(place(experiment, x));
+        }
+        for (int r = 0; r <= parameters.rounds(); r++) {
+            progress.line(parameters.round(experiment, r));
+            for (Place place : places) {
+                Interrupts.check();
+                place.round();
+            }
+        }
+        List<PaperPoint> points = new ArrayList<>();
+        for (Place place : places) {
+            points.add(place.point());
+            // after a failure the table goes with its database
+            place.filled().table().close();
+        }
+        return points;
+    }
+
+    private Place place(PaperExperiment experiment, int x) throws SQLException, InterruptedException {
+        return switch (experiment) {
+            case RATE -> new Lookups(fill(x, NEIGHBORHOODS, ENTITIES), x);
+            case SUBSCRIPTIONS -> new Lookups(fill(x, x, ENTITIES_OF_MANY), RATE);
+            case SIZE -> new Lookups(fill(x, NEIGHBORHOODS, x), RATE);
+            case ADD_SIZE -> new Adds(fill(x, NEIGHBORHOODS, x));
+            case ADD_COUNT -> new Adds(fill(x, x, ENTITIES));
+            case STAGES, SCOPE -> throw new IllegalArgumentException(experiment + " is about resolution");
+        };
+    }
+
+    private Filled fill(int x, int neighborhoods, int entities) throws SQLException, InterruptedException {
+        MappingCase shape = new MappingCase(neighborhoods, entities, 1);
+        progress.line("filling " + shape.name());
+        return new Filled(x, shape, new IndexMapping(shape), PairTable.fill(connection, "pair_" + x, shape));
+    }
+
+    private static <T> List<T> withoutWarmUp(List<T> rounds) {
+        return rounds.subList(1, rounds.size());
+    }
+
+    /** The same pairs in memory and in the database. */
+    private record Filled(int x, MappingCase shape, IndexMapping index, PairTable table) {}
+
+    /** What is measured at one x. */
+    private interface Place {
+        Filled filled();
+
+        /** Measures both modes once more; the first time is the warm-up. */
+        void round() throws SQLException;
+
+        PaperPoint point() throws SQLException;
+    }
+
+    /** Looks up random entities at a rate. */
+    private final class Lookups implements Place {
+        private final Filled filled;
+        private final int rate;
+        private final Random random = new Random(parameters.seed());
+        private final List<PacedLookups.Pace> memory = new ArrayList<>();
+        private final List<PacedLookups.Pace> database = new ArrayList<>();
+
+        Lookups(Filled filled, int rate) {
+            this.filled = filled;
+            this.rate = rate;
+        }
+
+        @Override
+        public Filled filled() {
+            return filled;
+        }
+
+        @Override
+        public void round() throws SQLException {
+            List<EntityId> entities = draw(DRAWN);
+            memory.add(PacedLookups.run(filled.index(), entities, rate, parameters.millis()));
+            database.add(PacedLookups.run(filled.table(), entities, rate, parameters.millis()));
+        }
+
+        @Override
+        public PaperPoint point() throws SQLException {
+            long right = 0;
+            for (EntityId entity : draw(CHECKS)) {
+                right += Arrays.equals(
+                                filled.index().handles(entity), filled.table().handles(entity))
+                        ? 1
+                        : 0;
+            }
+            return new PaperPoint(
+                    filled.x(),
+                    Mode.of(rate, withoutWarmUp(memory)),
+                    Mode.of(rate, withoutWarmUp(database)),
+                    CHECKS,
+                    right);
+        }
+
+        private List<EntityId> draw(int count) {
+            return Stream.generate(() -> filled.shape().draw(random))
+                    .limit(count)
+                    .toList();
+        }
+    }
+
+    /** Adds one filter more, and removes it again, which is not measured: what is there stays as much. */
+    private final class Adds implements Place {
+        private final Filled filled;
+        private final Random random = new Random(parameters.seed());
+        private final List<Double> memory = new ArrayList<>();
+        private final List<Double> database = new ArrayList<>();
+        private int added;
+        private long checks;
+        private long right;
+
+        Adds(Filled filled) {
+            this.filled = filled;
+        }
+
+        @Override
+        public Filled filled() {
+            return filled;
+        }
+
+        @Override
+        public void round() throws SQLException {
+            memory.add(micros(filled.index()));
+            database.add(micros(filled.table()));
+        }
+
+        @Override
+        public PaperPoint point() {
+            return new PaperPoint(
+                    filled.x(), Mode.of(withoutWarmUp(memory)), Mode.of(withoutWarmUp(database)), checks, right);
+        }
+
+        private double micros(FilterMapping mapping) throws SQLException {
+            MappingCase shape = filled.shape();
+            Histogram nanos = new Histogram(3);
+            long end = System.nanoTime() + parameters.millis() * 1_000_000L;
+            for (int i = 0; i < MIN_ADDS || System.nanoTime() < end; i++) {
+                NeighborhoodId neighborhood = MappingCase.neighborhood(shape.neighborhoods() + added++);
+                List<EntityId> entities = shape.entitiesOf(random.nextInt(shape.neighborhoods()));
+                long begin = System.nanoTime();
+                mapping.add(neighborhood, entities);
+                nanos.recordValue(System.nanoTime() - begin);
+                if (i < MIN_ADDS) {
+                    check(mapping, neighborhood, entities.get(0), true);
+                }
+                mapping.remove(neighborhood);
+                if (i < MIN_ADDS) {
+                    check(mapping, neighborhood, entities.get(0), false);
+                }
+            }
+            return PacedLookups.trimmedMean(nanos) / 1e3;
+        }
+
+        private void check(FilterMapping mapping, NeighborhoodId neighborhood, EntityId entity, boolean there)
+                throws SQLException {
+            checks++;
+            right += Arrays.stream(mapping.handles(entity)).anyMatch(h -> h == neighborhood.handle()) == there ? 1 : 0;
+        }
+    }
+}

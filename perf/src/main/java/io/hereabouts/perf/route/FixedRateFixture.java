@@ -1,0 +1,285 @@
+package io.hereabouts.perf.route;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.perf.harness.MachineUsage;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.router.RouterConfig;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.TopicAdmin;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Kafka topics with neighborhoods that one edge is interested in, on which a router is offered publications at a fixed
+ * rate. For one thread.
+ */
+final class FixedRateFixture implements AutoCloseable {
+
+    /** A router that is no further behind than this holds the rate. */
+    static final double MOST_SECONDS_BEHIND = 1;
+
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    private static final EdgeId EDGE = EdgeId.of("edge-0");
+    private static final TopicFilter EVERYTHING = TopicFilter.parse("#");
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue topics;
+    private final TopicPartition deliveries;
+    private final Producer<byte[], byte[]> producer;
+    private final Consumer<byte[], byte[]> consumer;
+    private final InputWriter sender;
+    private final FilterSender filters;
+
+    /**
+     * About a second of a router's work.
+     *
+     * @param cpuNanos of its stream threads
+     * @param machine what all processes and the kernel used meanwhile; empty where the system does not tell
+     * @param behind how many seconds' worth of the publications that were due it had not routed at the end
+     */
+    record Second(long nanos, long routed, long cpuNanos, Optional<MachineUsage> machine, double behind) {}
+
+    /**
+     * What came of a rate.
+     *
+     * @param from the offset of the first delivery
+     */
+    record Held(List<Second> seconds, long sent, long acknowledged, long from, long delivered) {
+
+        double perSecond() {
+            return 1e9 * routed() / seconds.stream().mapToLong(Second::nanos).sum();
+        }
+
+        double cpuMicros() {
+            return seconds.stream().mapToLong(Second::cpuNanos).sum() / 1e3 / routed();
+        }
+
+        List<Double> behind() {
+            return seconds.stream().map(Second::behind).toList();
+        }
+
+        /** Second by second, how many cores the stream threads kept busy. */
+        List<Double> routerCores() {
+            return seconds.stream().map(s -> s.cpuNanos() / (double) s.nanos()).toList();
+        }
+
+        /** The same of the whole machine; empty where the system does not tell. */
+        List<Double> machineCores() {
+            return seconds.stream()
+                    .flatMap(s -> s.machine().map(use -> use.cpuMillis() * 1e6 / s.nanos()).stream())
+                    .toList();
+        }
+
+        double behindInFirstTenth() {
+            return behind(seconds.subList(0, tenth()));
+        }
+
+        double behindInLastTenth() {
+            return behind(seconds.subList(seconds.size() - tenth(), seconds.size()));
+        }
+
+        private long routed() {
+            return seconds.stream().mapToLong(Second::routed).sum();
+        }
+
+        private int tenth() {
+            return Math.max(1, seconds.size() / 10);
+        }
+
+        private static double behind(List<Second> some) {
+            return some.stream().mapToDouble(Second::behind).average().orElseThrow();
+        }
+    }
+
+    private FixedRateFixture(KafkaConnection kafka, TopicCatalogue topics) {
+        this.kafka = kafka;
+        this.topics = topics;
+        this.deliveries = new TopicPartition(topics.deliveries(EDGE), 0);
+        Map<String, Object> settings = kafka.producer("perf-load");
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 128L << 20);
+        this.producer = new KafkaProducer<>(settings);
+        this.consumer = new KafkaConsumer<>(kafka.consumer("perf-ends"));
+        this.sender = new InputWriter(producer);
+        this.filters = new FilterSender(topics, sender);
+    }
+
+    /**
+     * Creates the Kafka topics.
+     *
+     * @param id part of their names
+     */
+    static FixedRateFixture create(KafkaFixture kafka, String id, int partitions)
+            throws ExecutionException, InterruptedException {
+        TopicCatalogue topics =
+                new TopicCatalogue(kafka.prefix() + id + ".", partitions, (short) 1, Duration.ofDays(1));
+        try (TopicAdmin admin = new TopicAdmin(kafka.connection(), topics)) {
+            admin.create(Stream.concat(topics.fixed().stream(), Stream.of(topics.deliveriesOf(EDGE)))
+                    .toList());
+        }
+        return new FixedRateFixture(kafka.connection(), topics);
+    }
+
+    /** The Kafka partition that the edge's deliveries go to. */
+    TopicPartition deliveries() {
+        return deliveries;
+    }
+
+    /** @param name of the consumer group, after the prefix of the Kafka topics */
+    RouterConfig config(String name) {
+        return RouterConfig.builder(kafka, topics)
+                .applicationId(topics.prefix() + name)
+                .build();
+    }
+
+    /** Adds a neighborhood; Kafka has it after {@link #flush}. */
+    void add(NeighborhoodId id, List<EntityId> entities) {
+        filters.send(id, entities, EVERYTHING, List.of(EDGE));
+    }
+
+    void flush() {
+        sender.flush();
+    }
+
+    /** A publication that can be sent again and again. */
+    ProducerRecord<byte[], byte[]> publication(EntityId entity, String topic, byte[] payload) {
+        return new ProducerRecord<>(
+                topics.publications(),
+                Partitions.partitionOf(entity, topics.partitions()),
+                entity.bytes(),
+                FramedPublication.of(topic, payload));
+    }
+
+    /** Begins to send these publications in turn, {@code rate} a second. */
+    FixedRateLoad offer(List<ProducerRecord<byte[], byte[]>> publications, int rate) {
+        return FixedRateLoad.start(producer, publications, rate);
+    }
+
+    /** Starts a router in a new group, and returns when it has said Applied for each interest. */
+    Candidate startRouter(String name, SimpleMeterRegistry registry) throws InterruptedException, MeasurementException {
+        long answered = end() + filters.interests();
+        Candidate router = RouterCandidate.start(config(name), registry);
+        try {
+            awaitEnd(answered, router, "interests are applied");
+            return router;
+        } catch (MeasurementException | InterruptedException | RuntimeException e) {
+            router.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Offers publications, each of an entity that is in a neighborhood, and returns when all of them are delivered.
+     *
+     * @param warmUp seconds before those that are watched
+     */
+    Held hold(
+            Candidate router,
+            List<ProducerRecord<byte[], byte[]>> publications,
+            int rate,
+            int warmUp,
+            int seconds,
+            Progress progress)
+            throws InterruptedException, MeasurementException {
+        long from = end();
+        FixedRateLoad load = offer(publications, rate);
+        List<Second> watched = new ArrayList<>();
+        try (load) {
+            TimeUnit.SECONDS.sleep(warmUp);
+            StreamThreads threads = StreamThreads.of(router.applicationId());
+            while (watched.size() < seconds) {
+                Second second = watch(router, threads, load, rate);
+                watched.add(second);
+                if (watched.size() % 30 == 0) {
+                    progress.line(String.format(
+                            Locale.ROOT,
+                            "%d s: %,d sent, %.3f s behind",
+                            watched.size(),
+                            load.sent(),
+                            second.behind()));
+                }
+            }
+        }
+        awaitEnd(from + load.acknowledged(), router, "deliveries are written");
+        return new Held(watched, load.sent(), load.acknowledged(), from, end() - from);
+    }
+
+    private static Second watch(Candidate router, StreamThreads threads, FixedRateLoad load, int rate)
+            throws InterruptedException, MeasurementException {
+        long begin = System.nanoTime();
+        long cpu = threads.cpuNanos();
+        Optional<MachineUsage> used = MachineUsage.now();
+        long before = router.processed();
+        TimeUnit.SECONDS.sleep(1);
+        if (load.failure() != null) {
+            throw new MeasurementException("Kafka did not take a publication", load.failure());
+        }
+        requireAlive(router);
+        long routed = router.processed();
+        // counted from when they were due, so that a producer that is held up does not hide it
+        double behind = (load.due() - routed) / (double) rate;
+        Optional<MachineUsage> machine = MachineUsage.now().flatMap(now -> used.map(now::since));
+        return new Second(System.nanoTime() - begin, routed - before, threads.cpuNanos() - cpu, machine, behind);
+    }
+
+    /** Lets the audit read the deliveries from this offset on. */
+    void audit(RouteAudit audit, long from) {
+        audit.router(consumer, deliveries, from);
+    }
+
+    private void awaitEnd(long offset, Candidate router, String what)
+            throws InterruptedException, MeasurementException {
+        long begin = System.nanoTime();
+        while (end() < offset) {
+            requireAlive(router);
+            if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
+                throw new MeasurementException("waited " + TIMEOUT + " until all " + what);
+            }
+            TimeUnit.SECONDS.sleep(1);
+        }
+    }
+
+    private static void requireAlive(Candidate router) throws MeasurementException {
+        String problem = router.problem();
+        if (!problem.isEmpty()) {
+            throw new MeasurementException(router.applicationId() + ": " + problem);
+        }
+    }
+
+    private long end() {
+        return consumer.endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L);
+    }
+
+    @Override
+    public void close() {
+        // an interrupted client would not close
+        boolean interrupted = Thread.interrupted();
+        producer.close(Duration.ZERO);
+        consumer.close();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

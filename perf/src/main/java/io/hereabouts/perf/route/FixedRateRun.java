@@ -1,0 +1,117 @@
+package io.hereabouts.perf.route;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.perf.harness.Graph;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Target;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/**
+ * Publications about given entities through Kafka and a router that has routed nothing before, at a fixed rate and second by
+ * second. One edge is interested in all neighborhoods.
+ *
+ * @param neighborhoods the entities of each
+ * @param publishers whom the publications are about, in turn; each is in a neighborhood
+ * @param rate publications a second that are due
+ */
+public record FixedRateRun(
+        long seed,
+        Map<NeighborhoodId, List<EntityId>> neighborhoods,
+        List<EntityId> publishers,
+        int rate,
+        int seconds) {
+
+    private static final int PARTITIONS = 12;
+    private static final int PAYLOAD_BYTES = 128;
+
+    /**
+     * Measures, and adds figures, a target, books and a graph.
+     *
+     * @param running the Kafka to use; empty: one is started
+     * @throws MeasurementException if something did not start, or the router stopped
+     */
+    public void measure(Optional<KafkaConnection> running, Progress progress, Result.Builder result)
+            throws MeasurementException, InterruptedException {
+        KafkaFixture.run("router", running, progress, kafka -> {
+            try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "routed", PARTITIONS)) {
+                neighborhoods.forEach(fixture::add);
+                fixture.flush();
+                FixedRateFixture.Held held = hold(fixture, progress);
+                report(held, result);
+                invariant(fixture, held, result);
+            }
+        });
+    }
+
+    private FixedRateFixture.Held hold(FixedRateFixture fixture, Progress progress)
+            throws MeasurementException, InterruptedException {
+        Random random = new Random(seed);
+        List<ProducerRecord<byte[], byte[]>> publications = publishers.stream()
+                .map(entity -> fixture.publication(entity, "perf/state/" + entity, payload(random)))
+                .toList();
+        try (Candidate router = fixture.startRouter("router", new SimpleMeterRegistry())) {
+            progress.line("router: " + seconds + " s");
+            return fixture.hold(router, publications, rate, /* warmUp= */ 0, seconds, progress);
+        }
+    }
+
+    private static byte[] payload(Random random) {
+        byte[] payload = new byte[PAYLOAD_BYTES];
+        random.nextBytes(payload);
+        return payload;
+    }
+
+    private void report(FixedRateFixture.Held held, Result.Builder result) {
+        Measurement atTheEnd =
+                new Measurement("router: seconds behind, last tenth", "s", List.of(held.behindInLastTenth()));
+        List<Double> routed = held.seconds().stream()
+                .map(second -> 1e9 * second.routed() / second.nanos())
+                .toList();
+        List<Double> x =
+                IntStream.rangeClosed(1, seconds).mapToObj(s -> (double) s).toList();
+        result.figure(new Measurement(
+                        String.format(Locale.ROOT, "rate, router, of %,d/s", rate), "publications/s", routed))
+                .figure(new Measurement("router: CPU a publication", "µs", List.of(held.cpuMicros())))
+                .figure(new Measurement("router: seconds behind", "s", held.behind()))
+                .figure(atTheEnd)
+                .target(Target.atMost(FixedRateFixture.MOST_SECONDS_BEHIND, atTheEnd))
+                .graph(new Graph(
+                        "router",
+                        "publications through Kafka and a router",
+                        "seconds from the start",
+                        "publications/s",
+                        false,
+                        false,
+                        List.of(
+                                new Graph.Line("routed", x, routed),
+                                new Graph.Line(
+                                        "due",
+                                        x,
+                                        x.stream().map(s -> (double) rate).toList()))));
+    }
+
+    private void invariant(FixedRateFixture fixture, FixedRateFixture.Held held, Result.Builder result) {
+        Map<String, Integer> counts = new HashMap<>();
+        neighborhoods.values().forEach(entities -> entities.forEach(id -> counts.merge(id.value(), 1, Integer::sum)));
+        RouteAudit audit = new RouteAudit(id -> counts.getOrDefault(new String(id, StandardCharsets.UTF_8), 0));
+        fixture.audit(audit, held.from());
+        result.invariant("router: publications acknowledged", held.sent(), held.acknowledged())
+                .invariant("router: deliveries", held.acknowledged(), audit.deliveries())
+                .invariant("router: repeated deliveries", 0, audit.duplicates())
+                .invariant("router: wrong deliveries", 0, audit.wrong());
+    }
+}

@@ -1,0 +1,190 @@
+package io.hereabouts.perf.route;
+
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Target;
+import io.hereabouts.router.RouterConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Routers that come one after the other while publications come at a fixed rate: what share of them each takes, how long
+ * a partition stood still while they were dealt anew, and that nothing was lost. For one thread.
+ */
+final class ScaleOut {
+
+    private static final double EVEN = 1.1;
+    private static final int SIZE = 10;
+    private static final int DISTINCT_PUBLICATIONS = 100_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final long LOOK_MILLIS = 5;
+
+    private final ScaleParameters parameters;
+    private final Progress progress;
+    private final FixedRateFixture fixture;
+    private final RouterConfig config;
+
+    ScaleOut(ScaleParameters parameters, Progress progress, FixedRateFixture fixture) {
+        this.parameters = parameters;
+        this.progress = progress;
+        this.fixture = fixture;
+        this.config = fixture.config("router");
+    }
+
+    void measure(Result.Builder result) throws MeasurementException, InterruptedException, ExecutionException {
+        LargeIndex index = LargeIndex.write(
+                fixture, parameters.seed(), parameters.entities() / SIZE + 1, SIZE, parameters.entities());
+        List<Candidate> routers = new ArrayList<>();
+        try (Admin admin = Admin.create(config.kafka().base("perf-admin"));
+                Consumer<byte[], byte[]> ends =
+                        new KafkaConsumer<>(config.kafka().consumer("perf-stillness"))) {
+            FixedRateLoad load =
+                    fixture.offer(index.publications(DISTINCT_PUBLICATIONS, parameters.payload()), parameters.rate());
+            try (load) {
+                while (routers.size() < parameters.instances()) {
+                    routers.add(RouterCandidate.start(config));
+                    join(routers, load, admin, ends, result);
+                }
+            }
+            invariants(routers, load, result);
+        } finally {
+            routers.forEach(Candidate::close);
+        }
+    }
+
+    private void join(
+            List<Candidate> routers,
+            FixedRateLoad load,
+            Admin admin,
+            Consumer<byte[], byte[]> ends,
+            Result.Builder result)
+            throws MeasurementException, InterruptedException, ExecutionException {
+        String step = "instances " + routers.size() + ":";
+        TopicPartition deliveries = fixture.deliveries();
+        ends.assign(List.of(deliveries));
+        ends.seek(deliveries, ends.endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L));
+        Stillness still = new Stillness(ends);
+        long begin = System.nanoTime();
+        while (!isDealt(admin, routers.size())
+                || routers.stream().anyMatch(router -> router.processed() == 0)
+                || load.sent() - processed(routers) > parameters.rate()) {
+            if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
+                throw new MeasurementException(step + " the partitions are not shared after " + TIMEOUT);
+            }
+            still.look();
+        }
+        List<Double> shares = shares(routers, still);
+        if (routers.size() > 1) {
+            result.figure(new Measurement(
+                    step + " longest pause of a partition while it joins", "ms", List.of(still.longestMillis())));
+        }
+        Measurement largest = new Measurement(
+                step + " largest share ÷ an even one",
+                "×",
+                List.of(shares.stream()
+                        .mapToDouble(s -> s * routers.size())
+                        .max()
+                        .orElseThrow()));
+        result.figure(largest).target(Target.atMost(EVEN, largest));
+        progress.line(String.format(Locale.ROOT, "%s shares %s", step, shares));
+    }
+
+    private List<Double> shares(List<Candidate> routers, Stillness still) {
+        List<Long> before = routers.stream().map(Candidate::processed).toList();
+        long begin = System.nanoTime();
+        while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(parameters.seconds())) {
+            still.look();
+        }
+        List<Long> routed = new ArrayList<>();
+        for (int i = 0; i < routers.size(); i++) {
+            routed.add(routers.get(i).processed() - before.get(i));
+        }
+        double all = routed.stream().mapToLong(Long::longValue).sum();
+        return routed.stream().map(n -> n / all).toList();
+    }
+
+    /** Whether each member of the group has its part of the partitions. */
+    private boolean isDealt(Admin admin, int members) throws InterruptedException, ExecutionException {
+        String group = config.group();
+        ConsumerGroupDescription description = Objects.requireNonNull(
+                admin.describeConsumerGroups(List.of(group)).all().get().get(group));
+        int most = (ScaleParameters.PARTITIONS + members - 1) / members;
+        return description.groupState() == GroupState.STABLE
+                && description.members().size() == members
+                && description.members().stream()
+                        .mapToLong(member -> member.assignment().topicPartitions().stream()
+                                .filter(partition ->
+                                        partition.topic().equals(config.topics().publications()))
+                                .count())
+                        .allMatch(partitions -> partitions >= 1 && partitions <= most);
+    }
+
+    private void invariants(List<Candidate> routers, FixedRateLoad load, Result.Builder result)
+            throws InterruptedException {
+        long begin = System.nanoTime();
+        while (processed(routers) < load.acknowledged()) {
+            if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
+                break;
+            }
+            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        }
+        // their producers are flushed when they close
+        routers.forEach(Candidate::close);
+        routers.clear();
+        RouteAudit audit = new RouteAudit(entity -> 1);
+        fixture.audit(audit, 0);
+        result.invariant("instances: publications acknowledged", load.sent(), load.acknowledged())
+                .invariant(
+                        "instances: publications delivered",
+                        load.acknowledged(),
+                        audit.deliveries() - audit.duplicates())
+                .note("instances: " + audit.duplicates() + " deliveries were repeated, which edges drop");
+    }
+
+    private static long processed(List<Candidate> routers) {
+        return routers.stream().mapToLong(Candidate::processed).sum();
+    }
+
+    /** How long nothing was delivered of one partition of publications, at most. */
+    private static final class Stillness {
+        private final Consumer<byte[], byte[]> consumer;
+        private final long[] since = new long[ScaleParameters.PARTITIONS];
+        private long longest;
+
+        Stillness(Consumer<byte[], byte[]> consumer) {
+            this.consumer = consumer;
+            Arrays.fill(since, System.nanoTime());
+        }
+
+        void look() {
+            ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(LOOK_MILLIS));
+            long now = System.nanoTime();
+            for (long last : since) {
+                longest = Math.max(longest, now - last);
+            }
+            for (ConsumerRecord<byte[], byte[]> record : records) {
+                RouteAudit.deliveryIn(record).ifPresent(delivery -> since[delivery.getPartition()] = now);
+            }
+        }
+
+        double longestMillis() {
+            return longest / 1e6;
+        }
+    }
+}

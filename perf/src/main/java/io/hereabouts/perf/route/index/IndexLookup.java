@@ -1,0 +1,130 @@
+package io.hereabouts.perf.route.index;
+
+import io.hereabouts.perf.harness.MeasurementException;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Level;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
+
+/**
+ * What JMH runs in a JVM of its own: fills one {@link IndexKind} with one {@link IndexShape}, weighs it, and looks up random
+ * entities. What is weighed goes to a file, see {@link IndexStats}, since JMH only brings back times.
+ */
+@State(Scope.Benchmark)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.NANOSECONDS)
+public class IndexLookup {
+
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    private static final int CHECKED = 1_000;
+
+    @Param("INDEX")
+    public String kind = "INDEX";
+
+    @Param("17")
+    public long seed;
+
+    @Param("100000")
+    public long pairs;
+
+    @Param("10")
+    public int fanOut;
+
+    @Param("1000")
+    public int filterSize;
+
+    /** Share of lookups, in percent, of entities that are in no neighborhood. */
+    @Param("0")
+    public int missPercent;
+
+    /** For files of a store and for the facts. */
+    @Param("")
+    public String directory = "";
+
+    private final KeyGenerator keys = new KeyGenerator();
+    private @Nullable IndexCandidate candidate;
+    private @Nullable IndexStats stats;
+    private final List<Double> cpu = new ArrayList<>();
+    private long lookups;
+    private long cpuNanos;
+    private int entities;
+    private int firstMiss;
+    private long random;
+
+    /** Fills and weighs. */
+    @Setup
+    public void fill() throws IOException, MeasurementException {
+        IndexShape shape = new IndexShape(seed, pairs, fanOut, filterSize);
+        Path files = Path.of(directory);
+        long before = Heap.used();
+        long begin = System.nanoTime();
+        IndexCandidate filled = IndexKind.valueOf(kind).open(files);
+        candidate = filled;
+        long added = shape.fill(filled);
+        double seconds = (System.nanoTime() - begin) / 1e9;
+        entities = shape.entities();
+        firstMiss = missPercent == 0 ? Integer.MAX_VALUE : (int) (entities * (100L - missPercent) / 100);
+        random = seed;
+        long heap = Heap.used() - before;
+        int right = shape.rightAnswers(filled, CHECKED);
+        stats = new IndexStats(
+                added,
+                seconds,
+                heap,
+                filled.heapGauge(),
+                filled.outsideOfHeap(),
+                CHECKED,
+                right,
+                MemoryProbe.readNanos(heap),
+                List.of());
+    }
+
+    /** One lookup, with the few nanoseconds that drawing and writing its id takes. */
+    @Benchmark
+    public int lookup() {
+        random += 0x9E3779B97F4A7C15L;
+        int entity = IndexShape.below(entities, random);
+        // strangers have numbers that were not dealt
+        lookups++;
+        IndexCandidate of = candidate;
+        return of == null ? 0 : of.find(keys.key(entity < firstMiss ? entity : ~entity));
+    }
+
+    /** Before each round. */
+    @Setup(Level.Iteration)
+    public void begin() {
+        lookups = 0;
+        cpuNanos = THREADS.getCurrentThreadCpuTime();
+    }
+
+    /** After each round; JMH only takes the time of day, which others' work on the machine is in. */
+    @TearDown(Level.Iteration)
+    public void end() {
+        cpu.add((double) (THREADS.getCurrentThreadCpuTime() - cpuNanos) / lookups);
+    }
+
+    /** Closes what may have files. */
+    @TearDown
+    public void close() throws Exception {
+        if (stats != null) {
+            stats.withCpuNanos(cpu).write(Path.of(directory));
+        }
+        if (candidate != null) {
+            candidate.close();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.hereabouts.perf.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.perf.harness.Invariant;
+import io.hereabouts.perf.harness.Report;
+import io.hereabouts.perf.harness.Result;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Three minutes of {@code perf ledger}: with this seed everything that can be killed is killed once, a router stands still for
+ * longer than its session lasts, and the clients of an edge are cut off. {@code hereabouts.ledger.rate} says how many
+ * publications there are a second.
+ */
+class ChaosIT {
+
+    private static final long SEED = Long.getLong("hereabouts.ledger.seed", 10);
+    private static final int RATE = Integer.getInteger("hereabouts.ledger.rate", 100);
+    private static final List<Fault> FAULTS =
+            List.of(Fault.EDGE, Fault.ROUTER, Fault.RESOLVER, Fault.KAFKA, Fault.STALL, Fault.CUT);
+
+    @Test
+    void shouldAccountForEveryCopyWhateverDies() throws Exception {
+        Result result = ChaosTest.run(new LedgerParameters(SEED, 3, RATE, FAULTS), System.out::println);
+
+        System.out.println(Report.text(result));
+        assertThat(result.invariants())
+                .allSatisfy(invariant -> assertThat(invariant).matches(Invariant::holds));
+        assertThat(result.invariants())
+                .filteredOn(invariant -> invariant.of().endsWith("delivered + dropped"))
+                .hasSize(3)
+                .allSatisfy(invariant -> assertThat(invariant.expected()).isPositive());
+        assertThat(result.figures())
+                .filteredOn(figure -> figure.of().endsWith("until well and nothing late"))
+                .as("each fault happened")
+                .hasSameSizeAs(FAULTS);
+        assertThat(result.figures())
+                .as("nobody was too slow")
+                .noneMatch(figure ->
+                        figure.of().startsWith("QoS 1, dropped") || figure.of().startsWith("QoS 2, dropped"));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.hereabouts.perf.chaos;
+
+import org.jspecify.annotations.NullMarked;

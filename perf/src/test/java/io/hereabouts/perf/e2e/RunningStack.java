@@ -1,0 +1,69 @@
+package io.hereabouts.perf.e2e;
+
+import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.launcher.WorldSource;
+import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.schemas.settings.StackSettings;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+
+/** A stack in this process, which a measurement takes for somebody else's. */
+final class RunningStack implements AutoCloseable {
+
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final StackSettings settings;
+    private final EmbeddedStack stack;
+
+    RunningStack(Path directory) throws Exception {
+        this.settings = Settings.load(
+                Optional.empty(), Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
+        this.stack = EmbeddedStack.launch(settings, meters);
+    }
+
+    StackChoice choice() {
+        return new StackChoice(stack.kafkaServers(), new MqttAddress("127.0.0.1", mqttPort()), null, Map.of());
+    }
+
+    int mqttPort() {
+        return stack.mqttPort();
+    }
+
+    KafkaConnection kafka() {
+        return stack.wiring().kafka();
+    }
+
+    /** How many its router has sent. */
+    double deliveries() {
+        return meters.get("hereabouts.router.deliveries").functionCounter().count();
+    }
+
+    /** The ids in its world. */
+    List<String> entities() throws Exception {
+        List<String> ids = new ArrayList<>();
+        try (WorldSource world = WorldSource.open(settings, stack.wiring(), Duration.ofSeconds(30))) {
+            world.world().scan(entity -> ids.add(entity.id().value()));
+        }
+        return ids;
+    }
+
+    /** The names of the Kafka topics. */
+    Set<String> topics() throws Exception {
+        try (Admin admin = Admin.create(kafka().base("topics"))) {
+            return admin.listTopics().names().get();
+        }
+    }
+
+    @Override
+    public void close() {
+        stack.close();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.hereabouts.perf.e2e;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.hereabouts.perf.harness;
+
+import org.jspecify.annotations.NullMarked;

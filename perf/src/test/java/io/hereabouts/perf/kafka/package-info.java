@@ -1,4 +1,0 @@
-@NullMarked
-package io.hereabouts.perf.kafka;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.hereabouts.perf.ledger;
-
-import org.jspecify.annotations.NullMarked;

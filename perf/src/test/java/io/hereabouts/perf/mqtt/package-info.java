@@ -1,4 +1,0 @@
-@NullMarked
-package io.hereabouts.perf.mqtt;
-
-import org.jspecify.annotations.NullMarked;

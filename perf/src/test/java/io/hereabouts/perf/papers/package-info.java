@@ -1,0 +1,4 @@
+@NullMarked
+package io.hereabouts.perf.papers;
+
+import org.jspecify.annotations.NullMarked;

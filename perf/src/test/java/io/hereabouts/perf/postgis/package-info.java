@@ -1,4 +1,0 @@
-@NullMarked
-package io.hereabouts.perf.postgis;
-
-import org.jspecify.annotations.NullMarked;

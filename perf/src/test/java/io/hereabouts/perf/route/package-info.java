@@ -1,0 +1,4 @@
+@NullMarked
+package io.hereabouts.perf.route;
+
+import org.jspecify.annotations.NullMarked;

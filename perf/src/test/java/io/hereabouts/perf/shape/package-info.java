@@ -1,4 +1,0 @@
-@NullMarked
-package io.hereabouts.perf.shape;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.hereabouts.perf.world;
+
+import org.jspecify.annotations.NullMarked;
