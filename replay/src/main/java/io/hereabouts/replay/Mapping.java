@@ -1,5 +1,6 @@
 package io.hereabouts.replay;
 
+import io.hereabouts.model.text.Template;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -60,8 +61,8 @@ public record Mapping(
 
     /** The columns that the lines must have: all that are named, but for those out of the name of the file. */
     SortedSet<String> columns() {
-        SortedSet<String> columns = new TreeSet<>(entity.columns());
-        columns.addAll(topic.columns());
+        SortedSet<String> columns = new TreeSet<>(entity.variables());
+        columns.addAll(topic.variables());
         columns.addAll(time.columns());
         columns.addAll(payload.columns());
         columns.removeAll(fileColumns.columns());

@@ -3,6 +3,7 @@ package io.hereabouts.replay;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.model.text.Template;
 import io.hereabouts.replay.BadLineException.Kind;
 import java.time.Instant;
 import java.util.List;
@@ -21,12 +22,12 @@ public sealed interface PayloadForm {
     record Text(Template template) implements PayloadForm {
         @Override
         public List<String> columns() {
-            return template.columns();
+            return template.variables();
         }
 
         @Override
         public String of(Row row, long eventTime) throws BadLineException {
-            return template.fill(row);
+            return template.fill(row::text);
         }
     }
 

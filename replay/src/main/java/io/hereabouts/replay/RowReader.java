@@ -152,7 +152,7 @@ final class RowReader implements Readings {
     }
 
     private EntityId entity(Row row) throws BadLineException {
-        String id = mapping.entity().fill(row);
+        String id = mapping.entity().fill(row::text);
         try {
             return EntityId.of(id);
         } catch (IllegalArgumentException e) {
@@ -161,7 +161,7 @@ final class RowReader implements Readings {
     }
 
     private TopicName topic(Row row) throws BadLineException {
-        String name = mapping.topic().fill(row);
+        String name = mapping.topic().fill(row::text);
         TopicName topic;
         try {
             topic = TopicName.parse(name);

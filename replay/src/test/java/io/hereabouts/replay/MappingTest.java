@@ -119,7 +119,7 @@ class MappingTest {
                 "{\"time\": {\"columns\": [\"a\"], \"format\": \"QQQQQQQ\", \"zone\": \"UTC\"}}|time.format: ",
                 "{\"time\": {\"columns\": [\"a\", \"a\"]}}|time.columns: names a column twice",
                 "{\"entity\": \"a}b\"}|entity: '}' at index 1 closes nothing; write }} for a brace",
-                "{\"entity\": \"{}\"}|entity: '{' at index 0 is not followed by a column name",
+                "{\"entity\": \"{}\"}|entity: '{' at index 0 is not followed by a name",
                 "{\"separator\": \"\\n\"}|separator: expected one ASCII character",
                 "{\"separator\": \"\\\"\"}|quote: is the separator too",
                 "{\"encoding\": \"latin-nine\"}|encoding: 'latin-nine' is not known",

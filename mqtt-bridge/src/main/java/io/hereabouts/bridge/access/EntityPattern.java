@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.access;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Template;
 
 /**
  * Ids of entities: one, or all that begin alike. Immutable.
@@ -32,7 +33,7 @@ record EntityPattern(String text, boolean beginning) {
             if (written.isEmpty()) {
                 throw new IllegalArgumentException("is empty, expected an id or a beginning and '*'");
             }
-            return new Form(new Template(text), beginning);
+            return new Form(GrantVariables.parse(text), beginning);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.access;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.text.Template;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +28,7 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe) {
                 return some(filters, anything ? new About.Anything() : new About.Nothing());
             }
             List<EntityPattern> patterns = new ArrayList<>();
-            ids.forEach(form -> form.template()
-                    .fill(who)
+            ids.forEach(form -> GrantVariables.fill(form.template(), who)
                     .ifPresent(text -> patterns.add(new EntityPattern(text, form.beginning()))));
             // an empty list would set no condition: the grant is void if none of its ids is left
             return !ids.isEmpty() && patterns.isEmpty()
@@ -71,7 +71,7 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe) {
     private static List<TopicFilter> filters(List<Template> templates, Identity who) {
         List<TopicFilter> filters = new ArrayList<>();
         for (Template template : templates) {
-            template.fill(who).ifPresent(text -> {
+            GrantVariables.fill(template, who).ifPresent(text -> {
                 try {
                     filters.add(TopicFilter.parse(text));
                 } catch (IllegalArgumentException e) {

@@ -9,6 +9,7 @@ import io.hereabouts.bridge.access.Policy.User;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.text.Template;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -172,14 +173,15 @@ final class SecurityFile {
             grant.problem("topics", "is missing");
         }
         return all(grant, "topics", text -> {
-            Template template = new Template(text);
+            Template template = GrantVariables.parse(text);
             if (text.startsWith("$share/")) {
                 throw new IllegalArgumentException(
                         "begins with $share: a topic filter goes for shared subscriptions as it is");
             }
             // any value that may be filled in is as good as this one
             io.hereabouts.model.topic.TopicFilter.parse(
-                    template.fill(new Identity("x", Optional.of("x"))).orElse(""));
+                    GrantVariables.fill(template, new Identity("x", Optional.of("x")))
+                            .orElse(""));
             return template;
         });
     }

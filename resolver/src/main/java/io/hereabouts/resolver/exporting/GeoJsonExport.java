@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -75,7 +76,7 @@ public final class GeoJsonExport implements Closeable {
             }
             json.writeEndObject();
             json.writeFieldName("geometry");
-            GeoJsonGeometryText.write(entity.geometry(), json);
+            GeometryCodec.writeGeoJson(entity.geometry(), json);
             json.writeEndObject();
         }
         return text.toString();

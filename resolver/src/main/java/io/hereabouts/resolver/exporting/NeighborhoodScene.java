@@ -7,6 +7,7 @@ import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,8 +18,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.locationtech.jts.geom.Geometry;
-import org.locationtech.jts.io.ParseException;
-import org.locationtech.jts.io.WKTReader;
 
 /**
  * What a picture of a neighborhood shows: its references, the entities of each stage, and what lies around them. Each
@@ -54,8 +53,7 @@ record NeighborhoodScene(MapBox box, List<SceneLayer> layers) {
                         inline.add(geometry.wkt());
                     }
                 });
-        List<Geometry> brought =
-                inline.stream().map(NeighborhoodScene::geometry).toList();
+        List<Geometry> brought = inline.stream().map(GeometryCodec::readWkt).toList();
 
         SortedMap<EntityId, PhysicalEntity> meant = new TreeMap<>();
         world.scan(entity -> {
@@ -89,13 +87,5 @@ record NeighborhoodScene(MapBox box, List<SceneLayer> layers) {
             }
         }
         return stages;
-    }
-
-    private static Geometry geometry(String wkt) {
-        try {
-            return new WKTReader().read(wkt);
-        } catch (ParseException e) {
-            throw new IllegalArgumentException("descriptor was not checked: " + wkt, e);
-        }
     }
 }

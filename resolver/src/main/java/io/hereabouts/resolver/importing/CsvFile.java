@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.importing;
 
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,7 +16,9 @@ import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.CoordinateXY;
 import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
 
 /**
  * A CSV file (RFC 4180, any separator) with a header and a geometry in each row, plain or gzipped. Its other columns
@@ -27,6 +30,7 @@ import org.locationtech.jts.geom.Geometry;
  */
 public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements WorldFile {
 
+    private static final GeometryFactory FACTORY = new GeometryFactory();
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     @Override
@@ -133,9 +137,9 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
 
         private Geometry geometry(CSVRecord row) {
             if (csv.layout.place() instanceof CsvLayout.LonLat columns) {
-                return GeoJsonGeometry.point(degrees(columns.lon(), row), degrees(columns.lat(), row));
+                return FACTORY.createPoint(new CoordinateXY(degrees(columns.lon(), row), degrees(columns.lat(), row)));
             }
-            return WktGeometry.read(row.get(csv.layout.place().columns().get(0)));
+            return GeometryCodec.readEwkt(row.get(csv.layout.place().columns().get(0)));
         }
 
         private double degrees(String column, CSVRecord row) {

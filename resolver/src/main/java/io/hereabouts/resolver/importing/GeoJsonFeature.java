@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.importing;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.JsonProperties;
 import java.util.Map;
 
@@ -20,7 +21,7 @@ final class GeoJsonFeature {
             return RawFeature.bad(position, id, properties, "no geometry");
         }
         try {
-            return RawFeature.of(position, id, properties, GeoJsonGeometry.read(node.get("geometry")));
+            return RawFeature.of(position, id, properties, GeometryCodec.readGeoJson(node.get("geometry")));
         } catch (IllegalArgumentException e) {
             return RawFeature.bad(position, id, properties, String.valueOf(e.getMessage()));
         }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.text.Template;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,8 +16,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,7 @@ public final class OsmCategories implements CategoryRule {
             .enable(DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
             .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
             .build();
+    private static final Pattern VARIABLE = Pattern.compile("[^|]+(\\|[^|]*)?");
     private static final OsmCategories STANDARD = parse(standardText());
     private static final int LONGEST_VALUE = 64;
 
@@ -142,6 +146,33 @@ public final class OsmCategories implements CategoryRule {
         return level.toString();
     }
 
+    /** The value of a variable {@code name} or {@code name|default}; null if there is neither. */
+    private static @Nullable String variable(String variable, String key, String value, Map<String, String> tags) {
+        int bar = variable.indexOf('|');
+        String name = bar < 0 ? variable : variable.substring(0, bar);
+        String found =
+                switch (name) {
+                    case "key" -> key;
+                    case "value" -> value;
+                    default -> value(tags, name);
+                };
+        return !found.isEmpty() ? found : bar < 0 ? null : variable.substring(bar + 1);
+    }
+
+    private static Template template(String text) {
+        try {
+            Template template = Template.parse(text);
+            String sample = template.fill(variable -> VARIABLE.matcher(variable).matches() ? "x" : "{");
+            if (sample.contains("{") || sample.contains("}")) {
+                throw new IllegalArgumentException("has a brace that is not {name} or {name|value}");
+            }
+            Category.of(sample);
+            return template;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("category: '" + text + "': " + e.getMessage(), e);
+        }
+    }
+
     private record Rule(List<String> keys, Set<String> values, Set<Shape> shapes, List<Template> templates) {
 
         /** The categories' paths; null if one of them asks for a tag that the feature has not. */
@@ -149,15 +180,11 @@ public final class OsmCategories implements CategoryRule {
         List<String> filled(String key, String value, Map<String, String> tags) {
             List<String> paths = new ArrayList<>(templates.size());
             for (Template template : templates) {
-                String path = template.fill(name -> switch (name) {
-                    case "key" -> key;
-                    case "value" -> value;
-                    default -> value(tags, name);
-                });
-                if (path == null) {
+                Optional<String> path = template.tryFill(variable -> variable(variable, key, value, tags));
+                if (path.isEmpty()) {
                     return null;
                 }
-                paths.add(path);
+                paths.add(path.get());
             }
             return paths;
         }
@@ -182,7 +209,7 @@ public final class OsmCategories implements CategoryRule {
                     List.copyOf(keys),
                     values == null ? Set.of() : Set.copyOf(values),
                     on == null ? Set.of() : Set.copyOf(on),
-                    category.stream().map(Template::parse).toList());
+                    category.stream().map(OsmCategories::template).toList());
         }
     }
 }

@@ -4,13 +4,12 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Stage;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.locationtech.jts.geom.Geometry;
-import org.locationtech.jts.io.ParseException;
-import org.locationtech.jts.io.WKTReader;
 
 /**
  * Resolves a descriptor, stage by stage. This is the one place where its meaning is decided, for every kind of world:
@@ -82,11 +81,7 @@ public final class NeighborhoodSearch {
         List<Geometry> geometries = new ArrayList<>();
         for (Reference reference : stage.references()) {
             if (reference instanceof Reference.ToGeometry inline) {
-                try {
-                    geometries.add(new WKTReader().read(inline.wkt()));
-                } catch (ParseException e) {
-                    throw new IllegalArgumentException("descriptor was not checked: " + inline.wkt(), e);
-                }
+                geometries.add(GeometryCodec.readWkt(inline.wkt()));
             }
         }
         return geometries;

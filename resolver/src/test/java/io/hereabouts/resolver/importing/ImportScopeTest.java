@@ -7,6 +7,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.resolver.importing.osm.OsmPbfFile;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.TreeSet;
@@ -88,7 +89,7 @@ final class ImportScopeTest {
     private static PhysicalEntity entity(String id, String... categories) {
         return new PhysicalEntity(
                 EntityId.of(id),
-                GeoJsonGeometry.point(1, 2),
+                GeometryCodec.readWkt("POINT (1 2)"),
                 Arrays.stream(categories).map(Category::of).collect(Collectors.toCollection(TreeSet::new)));
     }
 }

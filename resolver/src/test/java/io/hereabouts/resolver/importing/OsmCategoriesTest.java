@@ -87,7 +87,8 @@ final class OsmCategoriesTest {
                 "{\"rules\":[{\"category\":\"a\"}]} | $.rules[0].keys: expected at least one key",
                 "{\"rules\":[{\"keys\":[\"a\"]}]} | $.rules[0].category: missing",
                 "{\"rules\":[{\"keys\":[\"a\"],\"category\":\"a//b\"}]} | $.rules[0].category: 'a//b': category 'a//b' has",
-                "{\"rules\":[{\"keys\":[\"a\"],\"category\":\"{a\"}]} | $.rules[0].category: '{a' has a brace",
+                "{\"rules\":[{\"keys\":[\"a\"],\"category\":\"{a\"}]} | $.rules[0].category: '{a': '{' at index 0 is not closed",
+                "{\"rules\":[{\"keys\":[\"a\"],\"category\":\"{{a}}\"}]} | $.rules[0].category: '{{a}}': has a brace",
                 "{\"rules\":[{\"keys\":[\"a\"],\"on\":\"sea\",\"category\":\"a\"}]} | not one of the values accepted",
                 "{\"rules\":[{\"key\":\"a\"}]} | \"key\"",
                 "{\"rules\": | OSM mapping: Unexpected end-of-input"

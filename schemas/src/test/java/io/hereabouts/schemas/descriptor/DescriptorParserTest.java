@@ -158,6 +158,20 @@ class DescriptorParserTest {
         assertThat(refused).isBetween(3_000, 7_800);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{\"type\":\"Feature\",\"geometry\":%s}|POINT (1 2)",
+                "{\"type\":\"FeatureCollection\",\"features\":[{\"type\":\"Feature\",\"geometry\":%s}]}|GEOMETRYCOLLECTION (POINT (1 2))"
+            })
+    void shouldTakeAFeatureForItsGeometry(String feature, String wkt) throws Exception {
+        String geometry = feature.replace("%s", "{\"type\":\"Point\",\"coordinates\":[1,2]}");
+        NeighborhoodDescriptor descriptor = parser.parse(
+                "{\"stages\":[{\"references\":[{\"geometry\":" + geometry + "}],\"categories\":[\"x\"]}]}");
+        assertThat(descriptor.stages().get(0).references()).containsExactly(new Reference.ToGeometry(wkt));
+    }
+
     @Test
     void shouldRefuseGeometriesNestedWithoutEnd() {
         String wkt = "GEOMETRYCOLLECTION (".repeat(1_500) + "POINT (1 2)" + ")".repeat(1_500);
