@@ -11,7 +11,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.launcher.Component;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
+import io.hereabouts.launcher.EmbeddedKafka;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.settings.Settings;

@@ -3,7 +3,7 @@ package io.hereabouts.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
+import io.hereabouts.launcher.EmbeddedKafka;
 import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.postgis.PostgisConnection;
 import io.hereabouts.resolver.world.postgis.PostgisWorld;

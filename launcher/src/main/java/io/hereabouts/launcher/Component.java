@@ -7,11 +7,11 @@ import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.router.Routers;
 import io.hereabouts.schemas.kafka.TopicWait;
-import io.hereabouts.schemas.ops.OpsAddress;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
+import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import java.time.Duration;
@@ -62,7 +62,7 @@ public final class Component implements AutoCloseable {
         this.health = new ProcessHealth(
                 kind == Kind.RESOLVER ? List.of(WorldSource.NAME, kind.toString()) : List.of(kind.toString()));
         try {
-            this.endpoint = started.add(OpsEndpoint.open(OpsAddress.of(settings), health));
+            this.endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
             TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
             health.starting(kind.toString(), "is starting");
             switch (kind) {
@@ -138,7 +138,7 @@ public final class Component implements AutoCloseable {
     private void edge(Wiring wiring) throws Exception {
         Edge edge = started.add(Edge.launch(wiring.edge(EdgeIds.of(settings, settings.data())), endpoint.metrics()));
         health.watch(kind.toString(), edge);
-        endpoint.lookUp(ClientLookup.PATH, edge.clients(settings.router().edgeSilence()));
+        endpoint.lookUp(ClientLookup.PATH, edge.clients(settings.router().edgeTimeout()));
         mqttPorts = edge.ports();
         var unused = edge.end().thenAccept(end::complete);
     }

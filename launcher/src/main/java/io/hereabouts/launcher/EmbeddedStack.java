@@ -3,7 +3,6 @@ package io.hereabouts.launcher;
 import io.hereabouts.bridge.ClientLookup;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.EdgeIds;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -40,7 +39,7 @@ public final class EmbeddedStack implements AutoCloseable {
             StackSettings settings, MeterRegistry metrics, List<PhysicalEntity> entities, ProcessHealth health)
             throws StartException {
         try {
-            started.add(step("stack", () -> DataFolder.take(settings.data())));
+            started.add(step("stack", () -> DataDirectoryLock.acquire(settings.data())));
             String servers = step("Kafka", () -> kafka(settings));
             this.wiring = step("settings", () -> Wiring.of(settings, servers));
             step("Kafka topics", this::topics);
@@ -121,7 +120,7 @@ public final class EmbeddedStack implements AutoCloseable {
 
     /** What the edge knows of its clients. */
     public ClientLookup clients() {
-        return edge.clients(wiring.router().edgeSilence());
+        return edge.clients(wiring.router().edgeTimeout());
     }
 
     /** What the features were configured with. */
@@ -145,7 +144,7 @@ public final class EmbeddedStack implements AutoCloseable {
 
     private List<String> topics() throws Exception {
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
-            List<TopicSpec> fixed = admin.asGrown().fixed();
+            List<TopicSpec> fixed = admin.currentCatalogue().fixed();
             List<String> created = admin.create(fixed);
             List<String> problems = admin.check(fixed);
             if (!problems.isEmpty()) {

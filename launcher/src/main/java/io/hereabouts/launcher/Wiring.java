@@ -8,7 +8,6 @@ import io.hereabouts.resolver.world.postgis.PostgisConnection;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.ops.OpsAddress;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
@@ -59,7 +58,7 @@ public record Wiring(
         RouterConfig router = problems.collect(() -> router(settings.router(), kafka, topics));
         problems.collect(() -> EdgeConfig.of(
                 settings.edge().id().map(EdgeId::of).orElse(UNNAMED), settings, kafka, EdgeConfig.sessions(settings)));
-        problems.collect(() -> OpsAddress.of(settings));
+        problems.collect(() -> Settings.opsAddress(settings));
         problems.throwIfAny();
         return new Wiring(kafka, topics, resolver, resolution, postgis, router, settings);
     }
@@ -81,7 +80,7 @@ public record Wiring(
                 .commitInterval(settings.commitInterval())
                 .sessionTimeout(settings.sessionTimeout())
                 .transactionTimeout(settings.transactionTimeout())
-                .edgeSilence(settings.edgeSilence())
+                .edgeTimeout(settings.edgeTimeout())
                 .build();
     }
 

@@ -3,7 +3,7 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.EdgeConfig;
-import io.hereabouts.launcher.kafka.Growth;
+import io.hereabouts.launcher.expansion.PartitionExpansion;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.testkit.city.CityClients;
@@ -60,7 +60,7 @@ class BooksIT {
 
     private static void grow(SplitStack stack, Round round) throws Exception {
         round.awaitSent(OFFERED_PER_SECOND);
-        try (Growth growth = new Growth(stack.wiring(), Set.of(), SETTLE, line -> {
+        try (PartitionExpansion growth = new PartitionExpansion(stack.wiring(), Set.of(), SETTLE, line -> {
             System.out.println(line);
             if (line.contains("publications go there")) {
                 stack.routers().killOne();

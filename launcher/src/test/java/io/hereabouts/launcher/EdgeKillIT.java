@@ -10,8 +10,6 @@ import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.CompactedView;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.resolver.world.ChangeSet;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.bridge.EdgeConfig;
-import io.hereabouts.launcher.kafka.KafkaPublications;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.city.SeededCity;

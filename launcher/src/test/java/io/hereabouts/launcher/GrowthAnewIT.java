@@ -3,8 +3,7 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
-import io.hereabouts.launcher.kafka.Growth;
+import io.hereabouts.launcher.expansion.PartitionExpansion;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.GenerationsTopic;
 import io.hereabouts.schemas.kafka.TopicAdmin;
@@ -31,7 +30,8 @@ class GrowthAnewIT {
                     kafka.bootstrapServers());
             try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
                 admin.create(wiring.topics().fixed());
-                try (Growth growth = new Growth(wiring, Set.of(), Duration.ofSeconds(1), line -> {})) {
+                try (PartitionExpansion growth =
+                        new PartitionExpansion(wiring, Set.of(), Duration.ofSeconds(1), line -> {})) {
                     // as if killed before it could say so in the record
                     admin.create(wiring.topics().at(new Generation(2, 5)).ofGeneration());
                     assertThatThrownBy(() -> growth.to(3))
@@ -42,7 +42,7 @@ class GrowthAnewIT {
 
                     // as if --abort was killed before it removed anything
                     GenerationsTopic.write(
-                            wiring.kafka(), wiring.topics(), growth.now().takenBack());
+                            wiring.kafka(), wiring.topics(), growth.now().aborted());
                     assertThatThrownBy(() -> growth.to(4)).hasMessageContaining("for a router of generation 3");
                     assertThat(admin.partitionsOf("hereabouts.filters.g2")).isEmpty();
                 }

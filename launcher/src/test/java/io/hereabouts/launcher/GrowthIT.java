@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.Growth;
+import io.hereabouts.launcher.expansion.PartitionExpansion;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
@@ -120,21 +120,21 @@ class GrowthIT {
         try (EmbeddedStack stack = launch(Map.of("topics.partitions", "2"));
                 Load load = new Load(stack.mqttPort())) {
             assertRefused(stack, growth -> growth.to(1), "they can only become more, expected more than 2");
-            assertRefused(stack, Growth::abort, "nothing grows");
+            assertRefused(stack, PartitionExpansion::abort, "nothing grows");
             killAt(stack, "made", growth -> growth.to(5));
             assertRefused(stack, growth -> growth.to(4), "a growth to 5 partitions is under way");
             await().atMost(PATIENCE).until(() -> groups(stack).containsAll(NEXT_GROUPS));
-            killAt(stack, "took", Growth::abort);
-            killAt(stack, "removed", Growth::abort);
-            try (Growth growth = growth(stack, line -> {})) {
+            killAt(stack, "took", PartitionExpansion::abort);
+            killAt(stack, "removed", PartitionExpansion::abort);
+            try (PartitionExpansion growth = growth(stack, line -> {})) {
                 growth.abort();
             }
             assertThat(groups(stack)).doesNotContainAnyElementsOf(NEXT_GROUPS);
-            assertRefused(stack, Growth::abort, "nothing grows");
+            assertRefused(stack, PartitionExpansion::abort, "nothing grows");
             assertThat(now(stack).all()).containsExactly(Generation.first(2));
 
             killAt(stack, "takes no more writes", growth -> growth.to(3));
-            assertRefused(stack, Growth::abort, "it can only be finished, with --partitions 3");
+            assertRefused(stack, PartitionExpansion::abort, "it can only be finished, with --partitions 3");
             assertThatThrownBy(() -> write(stack, "hereabouts.publications"))
                     .as("who has not heard of it is told")
                     .isInstanceOf(ExecutionException.class)
@@ -142,7 +142,7 @@ class GrowthIT {
             killAt(stack, "takes over", growth -> growth.to(3));
             // more than it was to be: what is left of the first generation goes all the same
             killAt(stack, "removed", growth -> growth.to(4));
-            try (Growth growth = growth(stack, line -> {})) {
+            try (PartitionExpansion growth = growth(stack, line -> {})) {
                 growth.to(4);
                 growth.to(4);
             }
@@ -156,7 +156,7 @@ class GrowthIT {
                     new TopicAdmin(stack.wiring().kafka(), stack.wiring().topics())) {
                 assertThat(admin.partitionsOf("hereabouts.publications")).isEmpty();
                 assertThat(admin.partitionsOf("hereabouts.filters")).isEmpty();
-                assertThat(admin.check(admin.asGrown().fixed())).isEmpty();
+                assertThat(admin.check(admin.currentCatalogue().fixed())).isEmpty();
             }
         }
     }
@@ -169,12 +169,12 @@ class GrowthIT {
         return EmbeddedStack.launch(all, new SimpleMeterRegistry(), city.entities());
     }
 
-    private static Growth growth(EmbeddedStack stack, Consumer<String> progress) {
-        return new Growth(stack.wiring(), Set.of(), PATIENCE, progress);
+    private static PartitionExpansion growth(EmbeddedStack stack, Consumer<String> progress) {
+        return new PartitionExpansion(stack.wiring(), Set.of(), PATIENCE, progress);
     }
 
     private static Generations now(EmbeddedStack stack) throws Exception {
-        try (Growth growth = growth(stack, line -> {})) {
+        try (PartitionExpansion growth = growth(stack, line -> {})) {
             return growth.now();
         }
     }
@@ -182,7 +182,7 @@ class GrowthIT {
     /** How often it was killed. */
     private int growWithKills(EmbeddedStack stack, int partitions) throws Exception {
         for (int kills = 0; ; kills++) {
-            try (Growth growth = growth(stack, line -> {
+            try (PartitionExpansion growth = growth(stack, line -> {
                 if (random.nextBoolean()) {
                     throw new Killed();
                 }
@@ -205,7 +205,7 @@ class GrowthIT {
 
     private static void killAt(EmbeddedStack stack, String step, Attempt attempt) {
         assertThatThrownBy(() -> {
-                    try (Growth growth = growth(stack, line -> {
+                    try (PartitionExpansion growth = growth(stack, line -> {
                         if (line.contains(step)) {
                             throw new Killed();
                         }
@@ -217,11 +217,11 @@ class GrowthIT {
     }
 
     private interface Attempt {
-        void with(Growth growth) throws Exception;
+        void with(PartitionExpansion growth) throws Exception;
     }
 
     private static void assertRefused(EmbeddedStack stack, Attempt attempt, String why) {
-        try (Growth growth = growth(stack, line -> {})) {
+        try (PartitionExpansion growth = growth(stack, line -> {})) {
             assertThatThrownBy(() -> attempt.with(growth))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining(why);

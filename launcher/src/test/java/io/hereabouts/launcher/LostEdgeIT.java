@@ -5,8 +5,6 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.CompactedView;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
-import io.hereabouts.schemas.ops.OpsAddress;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.settings.Settings;
@@ -44,7 +42,7 @@ class OperationsIT {
         StackSettings settings = settings(Map.of(
                 "kafka.bootstrap-servers", kafka.bootstrapServers(), "edge.publish-timeout", "3s", "http.port", "0"));
         ProcessHealth health = EmbeddedStack.health();
-        try (OpsEndpoint endpoint = OpsEndpoint.open(OpsAddress.of(settings), health)) {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health)) {
             Http http = new Http(endpoint.port());
             assertThat(http.get("/health/ready").body()).contains("edge", "has not started");
             try (EmbeddedStack stack = EmbeddedStack.launch(settings, endpoint.metrics(), CITY.entities(), health)) {

@@ -1,6 +1,5 @@
 package io.hereabouts.launcher;
 
-import io.hereabouts.launcher.kafka.KafkaPublications;
 import java.util.concurrent.CompletableFuture;
 
 /** Somebody who publishes about entities, always at the same QoS. Thread-safe. */

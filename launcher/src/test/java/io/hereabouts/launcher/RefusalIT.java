@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.CompactedView;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;

@@ -57,8 +57,8 @@ final class Release {
         release.resource("next/" + NEW_ID + "-publication.avsc", withNewField());
         String ids = replace(
                 ids(),
-                "NEXT = Map.of();",
-                "NEXT = Map.of(" + NEW_ID + ", read(\"next/" + NEW_ID + "-publication.avsc\"));");
+                "NEXT = read(Map.of());",
+                "NEXT = read(Map.of(" + NEW_ID + ", \"next/" + NEW_ID + "-publication.avsc\"));");
         release.compile(List.of(release.source("SchemaIds.java", ids)));
         return release;
     }
@@ -86,10 +86,7 @@ final class Release {
     private List<Path> records() throws IOException {
         resource("retired/1-publication.avsc", publication());
         String ids = replace(ids(), "PUBLICATION = 1;", "PUBLICATION = " + NEW_ID + ";");
-        ids = replace(
-                ids,
-                "RETIRED =\n            Map.of(",
-                "RETIRED =\n            Map.of(1, read(\"retired/1-publication.avsc\"), ");
+        ids = replace(ids, "RETIRED = read(Map.of());", "RETIRED = read(Map.of(1, \"retired/1-publication.avsc\"));");
         List<Path> sources = new ArrayList<>(List.of(source("SchemaIds.java", ids)));
         sources.addAll(recordClasses());
         return sources;

@@ -10,7 +10,6 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.kafka.Explanation;
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.CompactedView;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.ops.Started;

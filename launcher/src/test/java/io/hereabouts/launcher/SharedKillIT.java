@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
@@ -70,7 +69,7 @@ class SharedKillIT {
             admin.create(TOPICS.fixed());
         }
         Router router = started.add(Router.launch(
-                RouterConfig.builder(kafka, TOPICS).edgeSilence(SILENCE).build(), meters));
+                RouterConfig.builder(kafka, TOPICS).edgeTimeout(SILENCE).build(), meters));
         router.awaitRunning(SOON);
     }
 

@@ -1,7 +1,6 @@
 package io.hereabouts.launcher;
 
 import io.hereabouts.bridge.EdgeConfig;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.InvalidSettingsException;

@@ -12,7 +12,6 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.access.PasswordHash;
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.KafkaConnection;

@@ -51,7 +51,7 @@ class SubackMeansActiveIT {
             DEFAULTS.window(),
             DEFAULTS.queue(),
             DEFAULTS.pendingBytes(),
-            DEFAULTS.stagedBytes(),
+            DEFAULTS.backpressureBytes(),
             DEFAULTS.qos0Bytes(),
             DEFAULTS.maxPayloadBytes(),
             4 << 20,

@@ -12,7 +12,6 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.CompactedView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

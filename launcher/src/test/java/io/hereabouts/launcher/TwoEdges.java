@@ -6,7 +6,6 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.EdgeConfig;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;

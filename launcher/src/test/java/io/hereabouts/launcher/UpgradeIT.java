@@ -3,8 +3,6 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.EmbeddedKafka;
-import io.hereabouts.launcher.kafka.WrittenIds;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.CityClients;

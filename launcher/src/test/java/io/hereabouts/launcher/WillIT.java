@@ -13,7 +13,6 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5WillPublish;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.launcher.TestClient.Answer;
-import io.hereabouts.launcher.kafka.CompactedView;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.process.ChildProcess;
 import java.nio.ByteBuffer;

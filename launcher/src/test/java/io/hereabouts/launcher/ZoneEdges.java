@@ -1,6 +1,5 @@
 package io.hereabouts.launcher;
 
-import io.hereabouts.launcher.kafka.TopicValues;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;

@@ -125,10 +125,10 @@ public final class Edge implements AutoCloseable, HealthCheck {
     /**
      * What answers questions about its clients over HTTP.
      *
-     * @param edgeSilence after how long without a heartbeat routers take an edge for silent
+     * @param edgeTimeout after how long without a heartbeat routers take an edge for silent
      */
-    public ClientLookup clients(Duration edgeSilence) {
-        return new ClientLookup(this, new Explanation.Stack(config.kafka(), config.topics(), edgeSilence));
+    public ClientLookup clients(Duration edgeTimeout) {
+        return new ClientLookup(this, new Explanation.Stack(config.kafka(), config.topics(), edgeTimeout));
     }
 
     /**

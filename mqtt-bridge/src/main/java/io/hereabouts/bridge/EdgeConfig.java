@@ -58,7 +58,7 @@ public record EdgeConfig(
      * @param window copies that a client may have at the broker at a time, QoS 0 apart from QoS 1 and 2
      * @param queue copies of QoS 1 and 2 that a client may have at the broker if sessions are kept
      * @param pendingBytes bytes of copies that may wait for one client, QoS 0 apart from QoS 1 and 2
-     * @param stagedBytes bytes of copies, of all clients, that may wait for a broker that keeps sessions before the
+     * @param backpressureBytes bytes of copies, of all clients, that may wait for a broker that keeps sessions before the
      *     edge stops reading from Kafka; and as many of copies that are in memory only, before they are dropped
      * @param qos0Bytes bytes of QoS 0 publications that may be on their way to Kafka
      * @param maxPayloadBytes largest payload of a spatial publication
@@ -77,7 +77,7 @@ public record EdgeConfig(
             int window,
             int queue,
             long pendingBytes,
-            long stagedBytes,
+            long backpressureBytes,
             long qos0Bytes,
             int maxPayloadBytes,
             int maxPacket,
@@ -154,7 +154,12 @@ public record EdgeConfig(
                 limits.queue(),
                 "1 to " + MAX_QUEUE);
         check(problems, limits.pendingBytes() >= 0, "edge.queue-bytes", limits.pendingBytes(), "at least 0");
-        check(problems, limits.stagedBytes() >= 0, "edge.staged-bytes", limits.stagedBytes(), "at least 0");
+        check(
+                problems,
+                limits.backpressureBytes() >= 0,
+                "edge.backpressure-bytes",
+                limits.backpressureBytes(),
+                "at least 0");
         check(problems, limits.qos0Bytes() >= 1, "limits.qos0Bytes", limits.qos0Bytes(), "at least 1");
         check(
                 problems,
@@ -225,7 +230,7 @@ public record EdgeConfig(
                         limits.window(),
                         settings.edge().queueMessages(),
                         settings.edge().queueBytes(),
-                        settings.edge().stagedBytes(),
+                        settings.edge().backpressureBytes(),
                         limits.qos0Bytes(),
                         settings.edge().maxPayload(),
                         settings.mqtt().maxPacket(),

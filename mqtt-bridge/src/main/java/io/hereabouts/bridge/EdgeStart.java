@@ -146,7 +146,7 @@ final class EdgeStart {
         Subscriptions subscriptions = subscriptions(effects, generations);
         DeliveryOutput output =
                 new DeliveryOutput(loop, metrics, clock, config.keepsSessions(), config.disconnectsSlow());
-        Staging staging = new Staging(limits.stagedBytes());
+        Staging staging = new Staging(limits.backpressureBytes());
         ClientDeliveries deliveries = new ClientDeliveries(output, bounds(), staging, clock.millis() << TOKEN_BITS);
         EdgeRetained retained = started.add(EdgeRetained.load(config, name, clock, metrics));
         EdgeState state = new EdgeState(

@@ -57,10 +57,10 @@ class DeliveryIT {
     }
 
     private Edge edge(int window, long pendingBytes) {
-        return edge(window, pendingBytes, EdgeConfig.Limits.DEFAULT.stagedBytes(), false);
+        return edge(window, pendingBytes, EdgeConfig.Limits.DEFAULT.backpressureBytes(), false);
     }
 
-    private Edge edge(int window, long pendingBytes, long stagedBytes, boolean disconnectSlow) {
+    private Edge edge(int window, long pendingBytes, long backpressureBytes, boolean disconnectSlow) {
         EdgeConfig.Limits d = EdgeConfig.Limits.DEFAULT;
         return stack.edge("e", b -> b.disconnectSlow(disconnectSlow)
                 .limits(new EdgeConfig.Limits(
@@ -72,7 +72,7 @@ class DeliveryIT {
                         window,
                         d.queue(),
                         pendingBytes,
-                        stagedBytes,
+                        backpressureBytes,
                         d.qos0Bytes(),
                         d.maxPayloadBytes(),
                         4 << 20,

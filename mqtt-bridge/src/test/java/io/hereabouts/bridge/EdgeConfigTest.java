@@ -89,7 +89,7 @@ class EdgeConfigTest {
                         "limits.window",
                         "edge.queue-messages",
                         "edge.queue-bytes",
-                        "edge.staged-bytes",
+                        "edge.backpressure-bytes",
                         "limits.qos0Bytes",
                         "edge.max-payload",
                         "mqtt.max-packet is '0', expected 1048576 to 268435460",

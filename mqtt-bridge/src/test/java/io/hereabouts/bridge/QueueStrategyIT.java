@@ -53,7 +53,7 @@ class QueueStrategyIT {
                         window,
                         QUEUE,
                         queueBytes,
-                        d.stagedBytes(),
+                        d.backpressureBytes(),
                         d.qos0Bytes(),
                         d.maxPayloadBytes(),
                         d.maxPacket(),

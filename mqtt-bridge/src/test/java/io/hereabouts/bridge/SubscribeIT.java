@@ -64,7 +64,7 @@ class SubscribeIT {
                         d.window(),
                         d.queue(),
                         d.pendingBytes(),
-                        d.stagedBytes(),
+                        d.backpressureBytes(),
                         d.qos0Bytes(),
                         d.maxPayloadBytes(),
                         4 << 20,

@@ -19,8 +19,8 @@ final class DeadLetter {
 
     static Record<byte[], byte[]> of(
             Record<byte[], byte[]> record, RecordMetadata source, String reason, @Nullable String detail) {
-        boolean whole = DeadLetters.hasRoomFor(record.key(), record.value(), record.headers());
-        RecordHeaders headers = new RecordHeaders(whole ? record.headers() : DeadLetters.leftOut());
+        boolean whole = DeadLetters.fits(record.key(), record.value(), record.headers());
+        RecordHeaders headers = new RecordHeaders(whole ? record.headers() : DeadLetters.omitted());
         DeadLetters.headers(reason, detail, source.topic(), source.partition(), source.offset())
                 .forEach(headers::add);
         return new Record<>(whole ? record.key() : null, whole ? record.value() : null, record.timestamp(), headers);

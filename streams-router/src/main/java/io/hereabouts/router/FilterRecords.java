@@ -5,8 +5,8 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.FilterInterest;
 import io.hereabouts.schemas.avro.Slice;
+import io.hereabouts.schemas.kafka.EpochVersionHeaders;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.kafka.Stamps;
 import io.hereabouts.schemas.record.FilterBytes;
 import io.hereabouts.schemas.record.SliceIds;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -82,11 +82,11 @@ final class FilterRecords {
     }
 
     private static long epoch(Headers headers) throws UndecodableException {
-        return Stamps.epoch(headers).orElseThrow(() -> unstamped(Stamps.EPOCH));
+        return EpochVersionHeaders.epoch(headers).orElseThrow(() -> unstamped(EpochVersionHeaders.EPOCH));
     }
 
     private static long version(Headers headers) throws UndecodableException {
-        return Stamps.version(headers).orElseThrow(() -> unstamped(Stamps.VERSION));
+        return EpochVersionHeaders.version(headers).orElseThrow(() -> unstamped(EpochVersionHeaders.VERSION));
     }
 
     /**

@@ -14,7 +14,7 @@ final class GroupProblems implements AutoCloseable {
     private final String servers;
 
     GroupProblems(RouterConfig config) {
-        this.admin = Admin.create(KafkaPing.impatient(config.kafka(), "hereabouts-router-health"));
+        this.admin = Admin.create(KafkaPing.withShortTimeouts(config.kafka(), "hereabouts-router-health"));
         this.offsets = new GroupOffsets(admin, config);
         this.servers = config.kafka().bootstrapServers();
     }

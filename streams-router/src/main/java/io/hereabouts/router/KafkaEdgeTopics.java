@@ -2,6 +2,7 @@ package io.hereabouts.router;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.ops.HealthCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
 
     private final TopicCatalogue catalogue;
     private final Admin admin;
-    private final LivingEdges living;
+    private final EdgeLiveness liveness;
     private final Map<EdgeId, EdgeTopic> topics = new ConcurrentHashMap<>();
     private final ScheduledExecutorService checks = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "hereabouts-router-edges");
@@ -42,7 +43,7 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
 
     KafkaEdgeTopics(RouterConfig config) {
         this.catalogue = config.topics();
-        this.living = LivingEdges.follow(config);
+        this.liveness = EdgeLiveness.follow(config);
         this.admin = Admin.create(config.kafka().base("hereabouts-router-edges"));
         long interval = config.edgeCheckInterval().toMillis();
         var unused = checks.scheduleWithFixedDelay(this::checkAll, interval, interval, TimeUnit.MILLISECONDS);
@@ -67,12 +68,17 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
 
     @Override
     public boolean lives(EdgeId edge) {
-        return living.contains(edge);
+        return liveness.isAlive(edge);
     }
 
     @Override
     public void forgetMisses() {
         topics.values().forEach(EdgeTopic::forgetMiss);
+    }
+
+    /** Of the thread that follows the Kafka topic {@code edges}. */
+    HealthCheck health() {
+        return liveness.health();
     }
 
     private void checkAll() {
@@ -117,7 +123,7 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
 
     @Override
     public void close() {
-        living.close();
+        liveness.close();
         checks.shutdownNow();
         admin.close(Duration.ofSeconds(5));
     }

@@ -3,9 +3,9 @@ package io.hereabouts.router;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.index.Matches;
 import io.hereabouts.schemas.kafka.Generation;
-import io.hereabouts.schemas.kafka.HandedOn;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.DeliveryBytes;
 import io.hereabouts.schemas.record.PublicationBytes;
@@ -67,7 +67,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
             deadLetter(publication, source, DeadLetter.UNDECODABLE, e.getMessage());
             return;
         }
-        if (HandedOn.isIn(publication.headers())) {
+        if (RerouteHeader.isIn(publication.headers())) {
             handOn(publication, source);
             return;
         }
@@ -93,8 +93,8 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
      */
     private void handOn(Record<byte[], byte[]> publication, RecordMetadata source) {
         try {
-            HandedOn handed = HandedOn.in(publication.headers()).orElseThrow();
-            store.index().lookupForReroute(publication.key(), handed.tried(), handed.times(), matches);
+            RerouteHeader handed = RerouteHeader.of(publication.headers()).orElseThrow();
+            store.index().lookupForReroute(publication.key(), handed.origin(), handed.hops(), matches);
         } catch (UndecodableException e) {
             deadLetter(publication, source, DeadLetter.UNDECODABLE, e.getMessage());
             return;
@@ -109,7 +109,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
                 0,
                 publication,
                 source,
-                new RecordHeaders(List.of(publication.headers().lastHeader(HandedOn.HEADER))));
+                new RecordHeaders(List.of(publication.headers().lastHeader(RerouteHeader.HEADER))));
     }
 
     private static long topicRange(byte @Nullable [] entity, byte @Nullable [] framed) throws UndecodableException {

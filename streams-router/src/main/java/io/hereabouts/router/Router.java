@@ -159,13 +159,13 @@ public final class Router implements PerGeneration.Part {
         }
     }
 
-    /** Kafka Streams has stopped: only a new process routes again. */
+    /** Kafka Streams has stopped, or the follower of {@code edges} has died: only a new process routes again. */
     @Override
     public Optional<String> dead() {
         KafkaStreams.State state = streams.state();
         return state == KafkaStreams.State.PENDING_ERROR || state.hasCompletedShutdown()
                 ? Optional.of("Kafka Streams is " + state + " " + problems)
-                : Optional.empty();
+                : edges.health().dead();
     }
 
     /**
@@ -182,6 +182,7 @@ public final class Router implements PerGeneration.Part {
         if (lost.sum() > 0) {
             reasons.add(lost + " publications were deleted before they were routed");
         }
+        reasons.addAll(edges.health().notReady());
         reasons.addAll(group.now());
         return reasons;
     }

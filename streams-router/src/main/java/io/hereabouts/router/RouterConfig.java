@@ -24,7 +24,7 @@ import java.util.Optional;
  * @param linger how long deliveries wait for others to share a request with
  * @param instanceId a stable name that lets a killed router keep its partitions if it is back within the session timeout
  * @param edgeCheckInterval how often the Kafka topics of interested edges are checked
- * @param edgeSilence after how long without a heartbeat an edge gets nothing of a group that has other edges; at least
+ * @param edgeTimeout after how long without a heartbeat an edge gets nothing of a group that has other edges; at least
  *     1 s
  */
 public record RouterConfig(
@@ -39,7 +39,7 @@ public record RouterConfig(
         Duration linger,
         Optional<String> instanceId,
         Duration edgeCheckInterval,
-        Duration edgeSilence) {
+        Duration edgeTimeout) {
 
     /** What happens to publications in flight when a router dies. */
     public enum Guarantee {
@@ -76,8 +76,8 @@ public record RouterConfig(
                 wrong);
         requirePositive("edgeCheckInterval", edgeCheckInterval, wrong);
         require(
-                edgeSilence.compareTo(MIN_SILENCE) >= 0,
-                "router.edge-silence is " + edgeSilence + ", expected at least " + MIN_SILENCE,
+                edgeTimeout.compareTo(MIN_SILENCE) >= 0,
+                "router.edge-timeout is " + edgeTimeout + ", expected at least " + MIN_SILENCE,
                 wrong);
         if (!wrong.isEmpty()) {
             throw new IllegalArgumentException(String.join("\n", wrong));
@@ -103,7 +103,7 @@ public record RouterConfig(
                 linger,
                 instanceId,
                 edgeCheckInterval,
-                edgeSilence);
+                edgeTimeout);
     }
 
     /** The Kafka consumer group: one for each generation. */
@@ -130,7 +130,7 @@ public record RouterConfig(
         private Optional<String> instanceId = Optional.empty();
         private Duration edgeCheckInterval = Duration.ofSeconds(5);
         /** Three heartbeats. */
-        private Duration edgeSilence = Duration.ofSeconds(30);
+        private Duration edgeTimeout = Duration.ofSeconds(30);
 
         private Builder(KafkaConnection kafka, TopicCatalogue topics) {
             this.kafka = kafka;
@@ -183,8 +183,8 @@ public record RouterConfig(
             return this;
         }
 
-        public Builder edgeSilence(Duration value) {
-            edgeSilence = value;
+        public Builder edgeTimeout(Duration value) {
+            edgeTimeout = value;
             return this;
         }
 
@@ -202,7 +202,7 @@ public record RouterConfig(
                     linger,
                     instanceId,
                     edgeCheckInterval,
-                    edgeSilence);
+                    edgeTimeout);
         }
     }
 

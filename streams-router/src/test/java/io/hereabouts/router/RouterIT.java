@@ -266,7 +266,7 @@ class RouterIT {
         TopicCatalogue more = new TopicCatalogue("unequal.", 4, (short) 1, Duration.ofHours(1));
         assertThatThrownBy(() -> Router.launch(RouterConfig.defaults(kafka, more), new SimpleMeterRegistry()))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("has 3 partitions, expected 4", "hereabouts topics grow --partitions 4");
+                .hasMessageContainingAll("has 3 partitions, expected 4", "hereabouts topics expand --partitions 4");
     }
 
     @Test
@@ -287,7 +287,7 @@ class RouterIT {
                 .hasMessageContainingAll(
                         "added.publications has 8 partitions, expected 3",
                         "make it anew",
-                        "hereabouts topics grow --partitions 8");
+                        "hereabouts topics expand --partitions 8");
     }
 
     private static long remaining(SimpleMeterRegistry meters) {

@@ -7,8 +7,8 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Delivery;
-import io.hereabouts.schemas.kafka.HandedOn;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.charset.StandardCharsets;
@@ -184,20 +184,20 @@ class RouterTopologyTest {
         router.interest(CENTRE, "$share/h/#", "e2", 1);
         Interest tried = SteppedRouter.interestOf(CENTRE, "$share/g/#", "e2");
         Headers headers = new RecordHeaders()
-                .add(HandedOn.HEADER, new HandedOn(tried, 1).bytes())
+                .add(RerouteHeader.HEADER, new RerouteHeader(tried, 1).bytes())
                 .add("own", new byte[1]);
         byte[] car = "car-1".getBytes(StandardCharsets.UTF_8);
         router.publication(car, TestPublisher.publication("speed", "again"), headers, 0);
 
         List<TestRecord<byte[], byte[]>> sent = router.sent("e1").stream()
-                .filter(record -> HandedOn.isIn(record.headers()))
+                .filter(record -> RerouteHeader.isIn(record.headers()))
                 .toList();
         assertThat(sent).hasSize(1);
-        assertThat(HandedOn.timesIn(sent.get(0).headers())).isEqualTo(1);
+        assertThat(RerouteHeader.hopsIn(sent.get(0).headers())).isEqualTo(1);
         assertThat(sent.get(0).headers()).hasSize(1);
         assertThat(Framing.decode(sent.get(0).value(), Delivery.class).getHandles())
                 .containsExactly(tried.group().handle());
-        assertThat(router.sent("e2")).noneMatch(record -> HandedOn.isIn(record.headers()));
+        assertThat(router.sent("e2")).noneMatch(record -> RerouteHeader.isIn(record.headers()));
         assertThat(router.count("hereabouts.router.handed.on")).isEqualTo(1);
 
         router.removeInterest(CENTRE, "$share/g/#", "e1", 2);
@@ -208,7 +208,7 @@ class RouterTopologyTest {
         router.publication(
                 car,
                 TestPublisher.publication("speed", "bad"),
-                new RecordHeaders().add(HandedOn.HEADER, new byte[1]),
+                new RecordHeaders().add(RerouteHeader.HEADER, new byte[1]),
                 0);
         assertThat(router.deadLetters()).hasSize(1);
     }

@@ -39,7 +39,7 @@ class RoutersIT {
             GenerationsTopic.write(kafka, topics, switched);
             await().atMost(SOON).until(() -> switching.value() == 1);
 
-            GenerationsTopic.write(kafka, topics, switched.grown());
+            GenerationsTopic.write(kafka, topics, switched.completed());
             await().atMost(SOON).until(() -> switching.value() == 0);
         }
     }
@@ -68,7 +68,7 @@ class RoutersIT {
             });
             new Thread(notReady, "starts").start();
 
-            GenerationsTopic.write(kafka, topics, switched.grown());
+            GenerationsTopic.write(kafka, topics, switched.completed());
 
             assertThat(notReady.get()).isEmpty();
         }

@@ -2,8 +2,8 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.MqttOptions;
+import io.hereabouts.launcher.LatestEntity;
 import io.hereabouts.launcher.Wiring;
-import io.hereabouts.launcher.kafka.LatestEntity;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.replay.mqtt.MqttFailures;
 import io.hereabouts.resolver.world.postgis.PostgisStatus;
@@ -85,7 +85,7 @@ final class Doctor {
 
     private String topics() throws Exception {
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
-            List<TopicSpec> fixed = admin.asGrown().fixed();
+            List<TopicSpec> fixed = admin.currentCatalogue().fixed();
             List<String> problems = admin.check(fixed);
             if (!problems.isEmpty()) {
                 throw new FailedException(String.join("; ", problems));

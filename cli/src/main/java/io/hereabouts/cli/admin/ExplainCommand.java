@@ -79,7 +79,7 @@ public final class ExplainCommand implements Callable<Integer> {
         List<Path> paths;
         try {
             Explanation.Stack stack = new Explanation.Stack(
-                    wiring.kafka(), wiring.topics(), settings.router().edgeSilence());
+                    wiring.kafka(), wiring.topics(), settings.router().edgeTimeout());
             paths = Explanation.of(stack, client, about, name, Clock.systemUTC());
         } catch (TimeoutException e) {
             throw new FailedException("Kafka at " + wiring.kafka().bootstrapServers() + ": " + e.getMessage());

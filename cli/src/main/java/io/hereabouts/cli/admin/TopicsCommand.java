@@ -65,7 +65,7 @@ public final class TopicsCommand implements Runnable {
             TopicCatalogue topics = Settings.topics(settings);
             Connections.kafka(settings);
             try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics)) {
-                List<TopicSpec> fixed = admin.asGrown().fixed();
+                List<TopicSpec> fixed = admin.currentCatalogue().fixed();
                 List<String> created = admin.create(fixed);
                 created.forEach(name -> spec.commandLine().getErr().println("created " + name));
                 return report(admin.check(fixed), json, spec);
@@ -94,7 +94,7 @@ public final class TopicsCommand implements Runnable {
             TopicCatalogue topics = Settings.topics(settings);
             Connections.kafka(settings);
             try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics)) {
-                return report(admin.check(admin.asGrown().fixed()), json, spec);
+                return report(admin.check(admin.currentCatalogue().fixed()), json, spec);
             }
         }
     }

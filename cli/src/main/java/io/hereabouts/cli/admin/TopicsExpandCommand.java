@@ -4,7 +4,7 @@ import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Wiring;
-import io.hereabouts.launcher.kafka.Growth;
+import io.hereabouts.launcher.expansion.PartitionExpansion;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.settings.StackSettings;
@@ -71,7 +71,7 @@ final class TopicsExpandCommand implements Callable<Integer> {
         Wiring wiring = Wiring.of(settings);
         Connections.kafka(settings);
         PrintWriter out = spec.commandLine().getOut();
-        try (Growth growth = new Growth(wiring, without, Duration.ofSeconds(timeout), line -> {
+        try (PartitionExpansion growth = new PartitionExpansion(wiring, without, Duration.ofSeconds(timeout), line -> {
             out.println(line);
             out.flush();
         })) {
@@ -90,7 +90,7 @@ final class TopicsExpandCommand implements Callable<Integer> {
         }
     }
 
-    private void explain(Growth growth, PrintWriter out) throws Exception {
+    private void explain(PartitionExpansion growth, PrintWriter out) throws Exception {
         Generations now = growth.now();
         out.println("now: " + now.current()
                 + now.next()

@@ -6,7 +6,6 @@ import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.ShutdownHook;
 import io.hereabouts.launcher.StartException;
 import io.hereabouts.launcher.demo.Demo;
-import io.hereabouts.schemas.ops.OpsAddress;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.settings.DurationConverter;
@@ -104,7 +103,7 @@ public final class DemoCommand implements Callable<Integer> {
         ProcessHealth health = EmbeddedStack.health();
         SeededCity city = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
         print("starting Kafka, resolver, router and an MQTT edge in this process …");
-        try (OpsEndpoint endpoint = OpsEndpoint.open(OpsAddress.of(settings), health);
+        try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
                 EmbeddedStack stack = EmbeddedStack.launch(settings, endpoint.metrics(), city.entities(), health)) {
             print("a city of " + city.entities().size() + " entities; MQTT on 127.0.0.1:" + stack.mqttPort()
                     + ": any MQTT 5 client can join, for example");

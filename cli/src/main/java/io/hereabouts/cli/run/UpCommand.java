@@ -7,9 +7,9 @@ import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.ShutdownHook;
 import io.hereabouts.launcher.StartException;
 import io.hereabouts.launcher.Wiring;
-import io.hereabouts.schemas.ops.OpsAddress;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.ProcessHealth;
+import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.micrometer.core.instrument.Counter;
 import java.io.IOException;
@@ -44,7 +44,7 @@ public final class UpCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         CountDownLatch end = new CountDownLatch(1);
         ShutdownHook shutdown = ShutdownHook.onSignal(end::countDown);
-        try (OpsEndpoint endpoint = OpsEndpoint.open(OpsAddress.of(settings), health);
+        try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
                 EmbeddedStack stack = EmbeddedStack.launch(settings, endpoint.metrics(), List.of(), health)) {
             endpoint.lookUp(ClientLookup.PATH, stack.clients());
             out.println(ListenerText.text(settings.mqtt().host(), stack.mqttPorts()) + ", Kafka on "

@@ -12,7 +12,6 @@ import io.hereabouts.bridge.EdgeConfig;
 import io.hereabouts.bridge.EdgeIds;
 import io.hereabouts.bridge.hivemq.HivemqConfig;
 import io.hereabouts.schemas.kafka.TopicWait;
-import io.hereabouts.schemas.ops.OpsAddress;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.settings.Settings;
@@ -85,14 +84,14 @@ public final class HereaboutsExtension implements ExtensionMain {
                             + " mqtt.allow-anonymous=true instead",
                     ALLOW_ALL);
         }
-        OpsEndpoint opened = OpsEndpoint.open(OpsAddress.of(settings), health);
+        OpsEndpoint opened = OpsEndpoint.open(Settings.opsAddress(settings), health);
         endpoint = opened;
         TopicWait.await(config.kafka(), config.topics(), settings.kafka().startTimeout(), obstacle -> {
             health.starting(EDGE, obstacle);
             LOG.warn("edge {} waits: {}", config.edge(), obstacle);
         });
         Edge entered = Edge.enter(config, settings.mqtt().allowAnonymous(), opened.metrics());
-        opened.lookUp(ClientLookup.PATH, entered.clients(settings.router().edgeSilence()));
+        opened.lookUp(ClientLookup.PATH, entered.clients(settings.router().edgeTimeout()));
         edge = entered;
         health.watch(EDGE, entered);
         var unused = entered.end().thenAccept(reason -> {

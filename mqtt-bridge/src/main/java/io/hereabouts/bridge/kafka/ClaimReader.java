@@ -104,7 +104,7 @@ public final class ClaimReader implements AutoCloseable {
                 new Claim.Holder(said.getEdge(), said.getRun()),
                 said.getConnection(),
                 said.getUser(),
-                said.getDefends());
+                said.getReasserted());
     }
 
     /** False once nothing is read any more. */

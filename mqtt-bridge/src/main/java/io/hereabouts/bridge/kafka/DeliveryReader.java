@@ -5,8 +5,8 @@ import io.hereabouts.bridge.loop.Behind;
 import io.hereabouts.bridge.loop.Received;
 import io.hereabouts.bridge.loop.Taken;
 import io.hereabouts.schemas.kafka.ConsumerLag;
-import io.hereabouts.schemas.kafka.HandedOn;
 import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.RerouteHeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,7 +155,7 @@ public final class DeliveryReader implements AutoCloseable {
                                 record.key(),
                                 record.value(),
                                 record.timestamp(),
-                                HandedOn.timesIn(record.headers()),
+                                RerouteHeader.hopsIn(record.headers()),
                                 record.offset()));
                     }
                 }

@@ -10,15 +10,15 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.avro.Subscription;
-import io.hereabouts.schemas.kafka.EdgeRegister;
-import io.hereabouts.schemas.kafka.EdgeRegister.Lease;
+import io.hereabouts.schemas.kafka.EdgeRegistry;
+import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.GenerationsTopic;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.kafka.PartitionReader;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.SliceIds;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -88,9 +88,9 @@ public final class Explanation {
      * Where to look.
      *
      * @param topics of any generation
-     * @param edgeSilence after how long without a heartbeat routers take an edge for silent
+     * @param edgeTimeout after how long without a heartbeat routers take an edge for silent
      */
-    public record Stack(KafkaConnection kafka, TopicCatalogue topics, Duration edgeSilence) {}
+    public record Stack(KafkaConnection kafka, TopicCatalogue topics, Duration edgeTimeout) {}
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
@@ -104,7 +104,7 @@ public final class Explanation {
     private Explanation(Stack stack, TopicCatalogue topics, EntityId entity, @Nullable TopicName topic, Clock clock) {
         this.kafka = stack.kafka();
         this.topics = topics;
-        this.silence = stack.edgeSilence();
+        this.silence = stack.edgeTimeout();
         this.entity = entity;
         this.topic = topic;
         this.clock = clock;
@@ -149,10 +149,10 @@ public final class Explanation {
             }
         }
         Map<String, ConsumerRecord<byte[], byte[]>> interests = new HashMap<>();
-        PartitionReader.readAll(kafka, topics.interests(), latest(interests, key -> keys.contains(text(key))));
-        EdgeRegister edges = edges();
+        TopicReader.readAll(kafka, topics.interests(), latest(interests, key -> keys.contains(text(key))));
+        EdgeRegistry edges = edges();
         Map<String, ConsumerRecord<byte[], byte[]>> applicable = new HashMap<>();
-        PartitionReader.read(
+        TopicReader.read(
                 kafka,
                 filters,
                 latest(
@@ -212,7 +212,7 @@ public final class Explanation {
                         : new Step(false, "topic filter " + filter + " does not match " + name));
     }
 
-    private Step lease(EdgeId edge, EdgeRegister edges) {
+    private Step lease(EdgeId edge, EdgeRegistry edges) {
         Lease lease = edges.lease(edge);
         if (lease == null) {
             return new Step(false, "edge " + edge + " has no lease: it does not run");
@@ -248,7 +248,7 @@ public final class Explanation {
      * Whether the interest's edge is the one of its group that gets what is about the entity. Which of its members gets
      * it is that edge's choice.
      */
-    private Step chosen(Interest own, Collection<ConsumerRecord<byte[], byte[]>> filtersNow, EdgeRegister edges) {
+    private Step chosen(Interest own, Collection<ConsumerRecord<byte[], byte[]>> filtersNow, EdgeRegistry edges) {
         Set<EdgeId> all = new TreeSet<>();
         for (ConsumerRecord<byte[], byte[]> filter : filtersNow) {
             sharedInterest(filter.key())
@@ -256,7 +256,7 @@ public final class Explanation {
                     .ifPresent(interest -> all.add(interest.edge()));
         }
         // as routers see it, who compare with the last record of all
-        List<EdgeId> silent = edges.silentFor(silence);
+        List<EdgeId> silent = edges.expired(silence);
         EdgeId chosen = Rendezvous.choose(
                 all,
                 Rendezvous.hash(entity.bytes()),
@@ -300,16 +300,16 @@ public final class Explanation {
         return committed == null ? 0 : committed.offset();
     }
 
-    private EdgeRegister edges() {
+    private EdgeRegistry edges() {
         try (EdgesLog log = new EdgesLog(kafka, "hereabouts-explain-edges", topics)) {
             log.readToEnd();
-            return log.register();
+            return log.registry();
         }
     }
 
     private Map<String, Subscription> subscriptionsOf(String client) {
         Map<String, Subscription> subscriptions = new TreeMap<>();
-        PartitionReader.readAll(kafka, topics.subscriptions(), record -> {
+        TopicReader.readAll(kafka, topics.subscriptions(), record -> {
             try {
                 Subscription row = record.value() == null ? null : Framing.decode(record.value(), Subscription.class);
                 if (row == null) {

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.kafka;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.schemas.kafka.HandedOn;
+import io.hereabouts.schemas.kafka.RerouteHeader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,7 +24,7 @@ public final class HandingOn {
 
     /** Brings a publication to the router again. */
     public interface Hands {
-        CompletableFuture<Void> on(int qos, EntityId entity, byte[] publication, HandedOn header);
+        CompletableFuture<Void> on(int qos, EntityId entity, byte[] publication, RerouteHeader header);
     }
 
     private record Waiting(
@@ -46,7 +46,7 @@ public final class HandingOn {
      * Sends a publication. Completes when Kafka has it, however long that takes; fails if Kafka can never have it, and
      * at QoS 0 if Kafka does not take it at once.
      */
-    public CompletableFuture<Void> on(int qos, EntityId entity, byte[] publication, HandedOn header) {
+    public CompletableFuture<Void> on(int qos, EntityId entity, byte[] publication, RerouteHeader header) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         waiting.add(new Waiting(publication.length, qos > 0, () -> hands.on(qos, entity, publication, header), done));
         pump();

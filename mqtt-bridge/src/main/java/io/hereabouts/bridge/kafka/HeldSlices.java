@@ -3,10 +3,10 @@ package io.hereabouts.bridge.kafka;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Slice;
+import io.hereabouts.schemas.kafka.EpochVersionHeaders;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
-import io.hereabouts.schemas.kafka.Stamps;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.SliceIds;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -144,8 +144,8 @@ final class HeldSlices {
         if (record.value() == null) {
             // a removal that says nothing of its age, by hand perhaps, is older than everything
             return new Held(
-                    Stamps.epoch(record.headers()).orElse(Long.MIN_VALUE),
-                    Stamps.version(record.headers()).orElse(Long.MIN_VALUE),
+                    EpochVersionHeaders.epoch(record.headers()).orElse(Long.MIN_VALUE),
+                    EpochVersionHeaders.version(record.headers()).orElse(Long.MIN_VALUE),
                     Set.of());
         }
         Slice slice = Framing.decode(record.value(), Slice.class);

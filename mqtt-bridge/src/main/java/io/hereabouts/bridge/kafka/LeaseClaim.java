@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.kafka;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.kafka.EdgeNews;
-import io.hereabouts.schemas.kafka.EdgeRegister;
+import io.hereabouts.schemas.kafka.EdgeEvent;
+import io.hereabouts.schemas.kafka.EdgeRegistry;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Keys;
 import java.time.Duration;
@@ -30,8 +30,8 @@ public final class LeaseClaim {
     private final EdgeId edge;
     private final Duration removalPatience;
     private long own;
-    private EdgeRegister.@Nullable Lease rival;
-    private EdgeRegister.@Nullable Removal removal;
+    private EdgeRegistry.@Nullable Lease rival;
+    private EdgeRegistry.@Nullable Removal removal;
 
     private LeaseClaim(EdgesLog log, EdgeId edge, Duration removalPatience) {
         this.log = log;
@@ -60,8 +60,8 @@ public final class LeaseClaim {
         while (true) {
             awaitRemoval();
             refuseIfAlive();
-            EdgeRegister.Lease before = log.register().lease(edge);
-            long seen = log.register().end();
+            EdgeRegistry.Lease before = log.registry().lease(edge);
+            long seen = log.registry().end();
             rival = null;
             own = log.write(Keys.lease(edge), lease);
             log.readTo(own, news -> noteWhatCameFirst(news, seen));
@@ -74,13 +74,13 @@ public final class LeaseClaim {
         }
     }
 
-    private void noteWhatCameFirst(EdgeNews news, long seen) {
-        EdgeRegister.Lease lease = log.register().lease(edge);
-        if (!news.edge().equals(edge) || news.kind() != EdgeNews.Kind.HEARTBEAT || lease == null) {
+    private void noteWhatCameFirst(EdgeEvent news, long seen) {
+        EdgeRegistry.Lease lease = log.registry().lease(edge);
+        if (!news.edge().equals(edge) || news.kind() != EdgeEvent.Kind.HEARTBEAT || lease == null) {
             return;
         }
         if (lease.offset() == own) {
-            removal = log.register().removal(edge);
+            removal = log.registry().removal(edge);
         } else if (lease.offset() >= seen && lease.offset() < own) {
             rival = lease;
         }
@@ -98,15 +98,15 @@ public final class LeaseClaim {
     }
 
     private boolean isBeingRemoved() {
-        EdgeRegister.Removal now = log.register().removal(edge);
+        EdgeRegistry.Removal now = log.registry().removal(edge);
         return now != null && now.phase().isExclusive();
     }
 
     private void refuseIfAlive() throws InterruptedException {
-        if (log.register().lease(edge) == null) {
+        if (log.registry().lease(edge) == null) {
             return;
         }
-        long asked = log.write(Keys.leaseQuestion(edge), null);
+        long asked = log.write(Keys.leasePing(edge), null);
         log.readTo(asked, news -> {});
         if (log.await(() -> renewedSince(asked) != null, ANSWER)) {
             throw runsAlready(Objects.requireNonNull(renewedSince(asked)));
@@ -114,12 +114,12 @@ public final class LeaseClaim {
         LOG.info("edge {} was not ended: nobody answers for its lease", edge);
     }
 
-    private EdgeRegister.@Nullable Lease renewedSince(long asked) {
-        EdgeRegister.Lease lease = log.register().lease(edge);
+    private EdgeRegistry.@Nullable Lease renewedSince(long asked) {
+        EdgeRegistry.Lease lease = log.registry().lease(edge);
         return lease == null || lease.offset() < asked ? null : lease;
     }
 
-    private IllegalStateException runsAlready(EdgeRegister.Lease holder) {
+    private IllegalStateException runsAlready(EdgeRegistry.Lease holder) {
         return new IllegalStateException(
                 "edge '" + edge + "' runs already on host " + holder.host() + "; give each edge an edge.id of its own");
     }

@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.kafka;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.kafka.EdgeNews;
-import io.hereabouts.schemas.kafka.EdgeRegister;
+import io.hereabouts.schemas.kafka.EdgeEvent;
+import io.hereabouts.schemas.kafka.EdgeRegistry;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import java.time.Duration;
 import java.util.HashMap;
@@ -104,13 +104,13 @@ public final class LeaseWatch implements AutoCloseable {
         }
     }
 
-    private void read(EdgeNews news) {
+    private void read(EdgeEvent news) {
         if (!news.edge().equals(edge) || reason != null || closing) {
             return;
         }
-        EdgeRegister.Lease lease = log.register().lease(edge);
+        EdgeRegistry.Lease lease = log.registry().lease(edge);
         switch (news.kind()) {
-            case QUESTION -> asked.run();
+            case PING -> asked.run();
             case HEARTBEAT -> {
                 if (lease != null
                         && !lease.run().equals(run)
@@ -119,7 +119,7 @@ public final class LeaseWatch implements AutoCloseable {
                     lose(Loss.SUPERSEDED, "it runs on host " + lease.host() + " now");
                 }
             }
-            case LEASE_GONE ->
+            case LEASE_DELETED ->
                 lose(
                         Loss.EXPIRED,
                         "it was taken for gone: nothing was heard of it for edge.expiry, nor when it was asked");

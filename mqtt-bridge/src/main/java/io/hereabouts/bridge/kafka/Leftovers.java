@@ -4,7 +4,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
-import io.hereabouts.schemas.kafka.EdgeLeftovers;
+import io.hereabouts.schemas.kafka.EdgeStateRecord;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -57,11 +57,11 @@ public final class Leftovers {
             EdgeId edge,
             EdgeProducer producer,
             Predicate<String> keep) {
-        List<EdgeLeftovers> found = EdgeLeftovers.find(kafka, clientId, topics, edge);
+        List<EdgeStateRecord> found = EdgeStateRecord.find(kafka, topics, edge);
         List<Subscription> kept = new ArrayList<>();
         Set<Group> groups = new HashSet<>();
         Set<ByteBuffer> keptKeys = new HashSet<>();
-        for (EdgeLeftovers left : found) {
+        for (EdgeStateRecord left : found) {
             if (left.topic().equals(topics.interests())) {
                 interest(left).filter(Interest::isShared).ifPresent(shared -> groups.add(shared.group()));
             } else {
@@ -76,7 +76,7 @@ public final class Leftovers {
         return new Found(kept, groups);
     }
 
-    private static Optional<Interest> interest(EdgeLeftovers left) {
+    private static Optional<Interest> interest(EdgeStateRecord left) {
         try {
             return Optional.of(Keys.parseInterest(left.key().array()));
         } catch (UndecodableException e) {
@@ -86,7 +86,7 @@ public final class Leftovers {
     }
 
     /** Empty if the record cannot be read. */
-    private static Optional<Subscription> subscription(EdgeLeftovers left) {
+    private static Optional<Subscription> subscription(EdgeStateRecord left) {
         try {
             return Optional.of(SubscriptionRow.read(left.value().array()));
         } catch (UndecodableException e) {
@@ -95,10 +95,10 @@ public final class Leftovers {
         }
     }
 
-    private static void remove(List<EdgeLeftovers> found, EdgeId edge, EdgeProducer producer) {
+    private static void remove(List<EdgeStateRecord> found, EdgeId edge, EdgeProducer producer) {
         try {
             for (int i = 0; i < found.size(); i += AT_A_TIME) {
-                List<EdgeLeftovers> some = found.subList(i, Math.min(found.size(), i + AT_A_TIME));
+                List<EdgeStateRecord> some = found.subList(i, Math.min(found.size(), i + AT_A_TIME));
                 CompletableFuture.allOf(
                                 some.stream().map(f -> removal(producer, f)).toArray(CompletableFuture<?>[]::new))
                         .join();
@@ -111,7 +111,7 @@ public final class Leftovers {
         }
     }
 
-    private static CompletableFuture<Void> removal(EdgeProducer producer, EdgeLeftovers found) {
+    private static CompletableFuture<Void> removal(EdgeProducer producer, EdgeStateRecord found) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         producer.send(found.topic(), found.partition(), found.key().array(), null, failure -> {
             if (failure == null) {

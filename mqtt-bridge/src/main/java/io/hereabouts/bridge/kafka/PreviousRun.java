@@ -4,7 +4,7 @@ import io.hereabouts.bridge.claim.Claim;
 import io.hereabouts.bridge.claim.EarlierClaims;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.LeftBehind;
+import io.hereabouts.schemas.kafka.OrphanedSessionCleanup;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -34,9 +34,9 @@ public final class PreviousRun {
             boolean keepsSessions)
             throws InterruptedException {
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer(clientId))) {
-            LeftBehind left = new LeftBehind(kafka, clientId, topics, producer, clock);
+            OrphanedSessionCleanup left = new OrphanedSessionCleanup(kafka, topics, producer, clock);
             if (!keepsSessions) {
-                var unused = left.settle(edge);
+                var unused = left.cleanUp(edge);
                 return new EarlierClaims(edge.value(), Map.of());
             }
             var unused = left.publishWills(edge);

@@ -2,8 +2,8 @@ package io.hereabouts.bridge.kafka;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.kafka.Generation;
-import io.hereabouts.schemas.kafka.HandedOn;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.util.List;
@@ -126,8 +126,8 @@ public final class PublicationWriter {
      * Sends a publication that was routed to the router again, for another member of a group: at QoS 0 as
      * {@link #writeQos0}, else as {@link #writeUntilStored}.
      */
-    public CompletableFuture<Void> handOn(int qos, EntityId entity, byte[] publication, HandedOn header) {
-        List<Header> handedOn = List.of(new RecordHeader(HandedOn.HEADER, header.bytes()));
+    public CompletableFuture<Void> handOn(int qos, EntityId entity, byte[] publication, RerouteHeader header) {
+        List<Header> handedOn = List.of(new RecordHeader(RerouteHeader.HEADER, header.bytes()));
         return qos == 0
                 ? room.in(publication.length, () -> write(producer, entity, publication, handedOn, NOTHING))
                 : write(patient, entity, publication, handedOn, NOTHING);

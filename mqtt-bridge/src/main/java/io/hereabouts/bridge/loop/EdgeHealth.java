@@ -55,8 +55,8 @@ public record EdgeHealth(
         if (!loop.isAlive()) {
             return Optional.of("the edge's thread has ended");
         }
-        if (!generations.isAlive()) {
-            return Optional.of("the thread that follows the generations has ended");
+        if (generations.dead().isPresent()) {
+            return generations.dead();
         }
         if (!retained.isAlive()) {
             return Optional.of("the reader of retained publications has ended");

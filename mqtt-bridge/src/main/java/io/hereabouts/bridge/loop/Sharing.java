@@ -13,7 +13,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.kafka.HandedOn;
+import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.record.Framing;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,7 +146,7 @@ public final class Sharing {
     private void handOn(
             Group group, String entity, byte[] framed, int qos, int before, String otherwise, long offset, long now) {
         handedOnAt = now;
-        if (before >= HandedOn.MOST) {
+        if (before >= RerouteHeader.MAX_HOPS) {
             metrics.dropped(otherwise, qos);
             return;
         }
@@ -159,7 +159,7 @@ public final class Sharing {
         staging.leaves(
                 offset,
                 handingOn
-                        .on(qos, EntityId.of(entity), framed, new HandedOn(tried, before + 1))
+                        .on(qos, EntityId.of(entity), framed, new RerouteHeader(tried, before + 1))
                         .whenComplete((done, failure) -> {
                             if (failure != null) {
                                 metrics.dropped(NOT_HANDED_ON, qos);

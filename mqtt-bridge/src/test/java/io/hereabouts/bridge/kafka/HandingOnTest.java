@@ -8,7 +8,7 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.schemas.kafka.HandedOn;
+import io.hereabouts.schemas.kafka.RerouteHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class HandingOnTest {
 
-    private static final HandedOn HEADER = new HandedOn(
+    private static final RerouteHeader HEADER = new RerouteHeader(
             new Interest(
                     NeighborhoodId.ofCanonical("n"), TopicFilter.parse("a"), new ShareName("g"), EdgeId.of("here")),
             1);

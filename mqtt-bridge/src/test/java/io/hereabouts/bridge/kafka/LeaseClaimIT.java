@@ -76,7 +76,7 @@ class LeaseClaimIT {
         }
         try (EdgesLog log = log()) {
             log.readToEnd();
-            assertThat(log.register().lease(edge)).isNull();
+            assertThat(log.registry().lease(edge)).isNull();
         }
     }
 
@@ -97,7 +97,7 @@ class LeaseClaimIT {
 
             assertThat(patient.get()).isEmpty();
             resolver.readToEnd();
-            assertThat(resolver.register().lease(edge)).isNotNull().satisfies(lease -> {
+            assertThat(resolver.registry().lease(edge)).isNotNull().satisfies(lease -> {
                 assertThat(lease.run()).isEqualTo("patient");
                 assertThat(lease.offset()).isGreaterThan(ended);
             });

@@ -20,7 +20,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.kafka.HandedOn;
+import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -47,7 +47,7 @@ class SharingTest {
     private final Subscriptions subscriptions =
             new Subscriptions(EdgeId.of("here"), new NoEffects(), new AppliedPositions(), List.of(1), 1_000, 0);
     private final List<String> offered = new ArrayList<>();
-    private final List<HandedOn> handedOn = new ArrayList<>();
+    private final List<RerouteHeader> handedOn = new ArrayList<>();
     private final Set<String> connected = new HashSet<>();
     private CompletableFuture<Void> taken = CompletableFuture.completedFuture(null);
     private final Staging staging = new Staging(0);
@@ -138,11 +138,11 @@ class SharingTest {
         subscriptions.abort(subscribing, "gone");
         assertThat(deliver(3, LATER)).containsExactly(7L);
         assertThat(handedOn)
-                .extracting(HandedOn::times)
+                .extracting(RerouteHeader::hops)
                 .as("each time once more")
                 .containsExactly(1, 4);
         assertThat(handedOn)
-                .extracting(HandedOn::tried)
+                .extracting(RerouteHeader::origin)
                 .containsOnly(member("c").interest(EdgeId.of("here")));
         assertThat(sharing.handedOnAt()).isEqualTo(LATER);
     }
@@ -159,7 +159,7 @@ class SharingTest {
     void shouldGiveUpAfterSomeTimes() {
         subscriptions.restore(member("c"), 0);
         subscriptions.clientGone("c");
-        assertThat(deliver(HandedOn.MOST, LATER)).containsExactly(7L);
+        assertThat(deliver(RerouteHeader.MAX_HOPS, LATER)).containsExactly(7L);
         assertThat(handedOn).isEmpty();
         assertThat(meters.counter("hereabouts.edge.dropped", "reason", "group_gone", "qos", "1")
                         .count())
@@ -196,9 +196,9 @@ class SharingTest {
         subscriptions.restore(member("d"), 0);
         subscriptions.clientGone("c");
         sharing.left(copyFor(member("c"), 2), DropReasons.SESSION_ENDED, LATER);
-        sharing.left(copyFor(member("c"), HandedOn.MOST), DropReasons.SESSION_ENDED, LATER);
+        sharing.left(copyFor(member("c"), RerouteHeader.MAX_HOPS), DropReasons.SESSION_ENDED, LATER);
         assertThat(offered).isEmpty();
-        assertThat(handedOn).extracting(HandedOn::times).containsExactly(3);
+        assertThat(handedOn).extracting(RerouteHeader::hops).containsExactly(3);
         assertThat(meters.counter("hereabouts.edge.dropped", "reason", "session_ended", "qos", "1")
                         .count())
                 .isEqualTo(1);

@@ -25,7 +25,7 @@ final class ForeignTraffic {
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics());
                 Consumer<byte[], byte[]> consumer =
                         new KafkaConsumer<>(wiring.kafka().consumer("perf-traffic"))) {
-            String topic = admin.asGrown().publications();
+            String topic = admin.currentCatalogue().publications();
             long before = end(consumer, topic);
             TimeUnit.MILLISECONDS.sleep(WATCHED.toMillis());
             long came = end(consumer, topic) - before;

@@ -70,7 +70,7 @@ public final class KafkaPublicationSink implements PublicationSink {
             throw new IllegalArgumentException(
                     "expected at least 1 in flight and 1 s, found " + inFlight + " and " + deliveryTimeout);
         }
-        TopicCatalogue now = asGrown(kafka, topics);
+        TopicCatalogue now = currentCatalogue(kafka, topics);
         Map<String, Object> settings = kafka.producer("hereabouts-replay");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, BUFFER_BYTES);
@@ -92,10 +92,10 @@ public final class KafkaPublicationSink implements PublicationSink {
         return open(kafka, topics, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
     }
 
-    private static TopicCatalogue asGrown(KafkaConnection kafka, TopicCatalogue topics)
+    private static TopicCatalogue currentCatalogue(KafkaConnection kafka, TopicCatalogue topics)
             throws SinkFailedException, InterruptedException {
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
-            TopicCatalogue grown = admin.asGrown();
+            TopicCatalogue grown = admin.currentCatalogue();
             Optional<Integer> found = admin.partitionsOf(grown.publications());
             if (found.isEmpty()) {
                 String problem =

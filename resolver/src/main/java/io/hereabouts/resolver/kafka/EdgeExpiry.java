@@ -2,8 +2,8 @@ package io.hereabouts.resolver.kafka;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.ResolverConfig;
-import io.hereabouts.schemas.kafka.EdgeRegister;
-import io.hereabouts.schemas.kafka.EdgeRegister.Lease;
+import io.hereabouts.schemas.kafka.EdgeRegistry;
+import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Keys;
 import java.time.Duration;
@@ -98,7 +98,7 @@ final class EdgeExpiry implements AutoCloseable {
     }
 
     private void look(EdgesLog log, EdgeRemoval removal) throws InterruptedException {
-        EdgeRegister register = log.register();
+        EdgeRegistry register = log.registry();
         if (register.hasLeases()) {
             log.readTo(log.write(Keys.probe(), null), news -> {});
         }
@@ -106,13 +106,13 @@ final class EdgeExpiry implements AutoCloseable {
             removal.goOn(edge);
         }
         questions.entrySet().removeIf(question -> answers(question.getKey(), question.getValue(), register));
-        for (EdgeId edge : register.silentFor(config.edgeExpiry())) {
+        for (EdgeId edge : register.expired(config.edgeExpiry())) {
             Question question = questions.get(edge);
             if (register.removal(edge) != null) {
                 questions.remove(edge);
             } else if (question == null) {
                 LOG.info("edge {} was not heard of for {}, it is asked", edge, config.edgeExpiry());
-                questions.put(edge, new Question(log.write(Keys.leaseQuestion(edge), null), System.nanoTime()));
+                questions.put(edge, new Question(log.write(Keys.leasePing(edge), null), System.nanoTime()));
             } else if (System.nanoTime() - question.askedAt > answerNanos && owns.getAsBoolean()) {
                 questions.remove(edge);
                 removal.begin(edge);
@@ -120,7 +120,7 @@ final class EdgeExpiry implements AutoCloseable {
         }
     }
 
-    private boolean answers(EdgeId edge, Question question, EdgeRegister register) {
+    private boolean answers(EdgeId edge, Question question, EdgeRegistry register) {
         Lease lease = register.lease(edge);
         if (lease != null && lease.offset() > question.offset) {
             LOG.info("edge {} answers: it stays", edge);

@@ -2,14 +2,14 @@ package io.hereabouts.resolver.kafka;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.ResolverConfig;
-import io.hereabouts.schemas.kafka.EdgeLeftovers;
-import io.hereabouts.schemas.kafka.EdgeRegister.Lease;
-import io.hereabouts.schemas.kafka.EdgeRegister.Removal;
+import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
+import io.hereabouts.schemas.kafka.EdgeRegistry.Removal;
+import io.hereabouts.schemas.kafka.EdgeStateRecord;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.GenerationsTopic;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.kafka.LeftBehind;
+import io.hereabouts.schemas.kafka.OrphanedSessionCleanup;
 import io.hereabouts.schemas.kafka.RemovalPhase;
 import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
@@ -71,14 +71,14 @@ final class EdgeRemoval implements AutoCloseable {
 
     /** Begins with an edge that has not answered. */
     void begin(EdgeId edge) throws InterruptedException {
-        Lease lease = log.register().lease(edge);
+        Lease lease = log.registry().lease(edge);
         enter(edge, RemovalPhase.WITHDRAWING, lease == null ? "unknown" : lease.host());
         withdraw(edge);
     }
 
     /** Goes on where the register says it is, as far as it can without waiting. */
     void goOn(EdgeId edge) throws InterruptedException {
-        Removal removal = Objects.requireNonNull(log.register().removal(edge));
+        Removal removal = Objects.requireNonNull(log.registry().removal(edge));
         switch (removal.phase()) {
             case WITHDRAWING -> withdraw(edge);
             case WAITING -> {
@@ -94,8 +94,8 @@ final class EdgeRemoval implements AutoCloseable {
     }
 
     private void withdraw(EdgeId edge) throws InterruptedException {
-        Removal removal = Objects.requireNonNull(log.register().removal(edge));
-        Lease lease = log.register().lease(edge);
+        Removal removal = Objects.requireNonNull(log.registry().removal(edge));
+        Lease lease = log.registry().lease(edge);
         if (lease != null
                 && lease.offset() < removal.offset()
                 && removal.appendedAt() - lease.appendedAt()
@@ -120,16 +120,14 @@ final class EdgeRemoval implements AutoCloseable {
      */
     private int withdrawLeftovers(EdgeId edge) throws InterruptedException {
         settleLeftBehind(edge);
-        List<EdgeLeftovers> found =
-                EdgeLeftovers.find(config.kafka(), "hereabouts-resolver-leftovers", config.topics(), edge);
-        for (EdgeLeftovers left : found) {
+        List<EdgeStateRecord> found = EdgeStateRecord.find(config.kafka(), config.topics(), edge);
+        for (EdgeStateRecord left : found) {
             var unused = producer.send(new ProducerRecord<>(
                     left.topic(), left.partition(), left.key().array(), null));
         }
         producer.flush();
         if (!found.isEmpty()
-                && !EdgeLeftovers.find(config.kafka(), "hereabouts-resolver-leftovers", config.topics(), edge)
-                        .isEmpty()) {
+                && !EdgeStateRecord.find(config.kafka(), config.topics(), edge).isEmpty()) {
             throw new KafkaException("Kafka did not take the removal of what edge " + edge + " left");
         }
         return found.size();
@@ -138,13 +136,9 @@ final class EdgeRemoval implements AutoCloseable {
     private void settleLeftBehind(EdgeId edge) throws InterruptedException {
         try {
             Generations now = GenerationsTopic.read(config.kafka(), config.topics(), GENERATIONS);
-            int wills = new LeftBehind(
-                            config.kafka(),
-                            "hereabouts-resolver-left-behind",
-                            config.topics().at(now.published()),
-                            producer,
-                            InstantSource.system())
-                    .settle(edge);
+            int wills = new OrphanedSessionCleanup(
+                            config.kafka(), config.topics().at(now.published()), producer, InstantSource.system())
+                    .cleanUp(edge);
             metrics.wills(wills);
         } catch (TimeoutException e) {
             throw new KafkaException(e.getMessage(), e);
@@ -152,7 +146,7 @@ final class EdgeRemoval implements AutoCloseable {
     }
 
     private void delete(EdgeId edge) throws InterruptedException {
-        Removal removal = Objects.requireNonNull(log.register().removal(edge));
+        Removal removal = Objects.requireNonNull(log.registry().removal(edge));
         if (hasReturned(edge, removal)) {
             giveUp(edge);
             return;
@@ -207,7 +201,7 @@ final class EdgeRemoval implements AutoCloseable {
 
     /** True if a process took the lease before it could see this phase, or in a phase in which it may. */
     private boolean hasReturned(EdgeId edge, Removal removal) {
-        Lease lease = log.register().lease(edge);
+        Lease lease = log.registry().lease(edge);
         return lease != null
                 && (lease.offset() < removal.offset() || !removal.phase().isExclusive());
     }

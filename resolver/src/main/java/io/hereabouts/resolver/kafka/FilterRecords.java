@@ -7,8 +7,8 @@ import io.hereabouts.resolver.filters.Stamp;
 import io.hereabouts.resolver.filters.Write;
 import io.hereabouts.schemas.avro.FilterInterest;
 import io.hereabouts.schemas.avro.Slice;
+import io.hereabouts.schemas.kafka.EpochVersionHeaders;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.kafka.Stamps;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
@@ -89,14 +89,15 @@ final class FilterRecords {
             String topic, Write write, byte[] key, byte @Nullable [] value) {
         List<Header> headers = value != null
                 ? List.of()
-                : Stamps.headers(write.stamp().epoch(), write.stamp().version());
+                : EpochVersionHeaders.headers(
+                        write.stamp().epoch(), write.stamp().version());
         return new ProducerRecord<>(topic, write.partition(), key, value, headers);
     }
 
     /** A removal without a stamp, by hand perhaps, is older than everything. */
     private static Stamp stampOf(Headers headers) {
         return new Stamp(
-                Stamps.epoch(headers).orElse(Stamp.NONE.epoch()),
-                Stamps.version(headers).orElse(Stamp.NONE.version()));
+                EpochVersionHeaders.epoch(headers).orElse(Stamp.NONE.epoch()),
+                EpochVersionHeaders.version(headers).orElse(Stamp.NONE.version()));
     }
 }

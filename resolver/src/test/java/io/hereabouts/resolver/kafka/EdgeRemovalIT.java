@@ -8,8 +8,8 @@ import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.Will;
-import io.hereabouts.schemas.kafka.EdgeLeftovers;
-import io.hereabouts.schemas.kafka.EdgeRegister.Removal;
+import io.hereabouts.schemas.kafka.EdgeRegistry.Removal;
+import io.hereabouts.schemas.kafka.EdgeStateRecord;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
@@ -110,7 +110,7 @@ class EdgeRemovalIT {
         removal.begin(edge);
         assertThat(leftovers()).isEmpty();
         assertThat(phase()).isEqualTo(RemovalPhase.WAITING);
-        assertThat(log.register().lease(edge)).isNull();
+        assertThat(log.registry().lease(edge)).isNull();
 
         removal.goOn(edge);
 
@@ -216,7 +216,7 @@ class EdgeRemovalIT {
                 log.write(Keys.lease(edge), null);
             }
             log.readToEnd();
-            for (int step = 0; step < 4 && log.register().removal(edge) != null; step++) {
+            for (int step = 0; step < 4 && log.registry().removal(edge) != null; step++) {
                 removal.goOn(edge);
             }
             assertRemoved();
@@ -253,8 +253,8 @@ class EdgeRemovalIT {
 
     private void assertRemoved() throws Exception {
         log.readToEnd();
-        assertThat(log.register().removal(edge)).isNull();
-        assertThat(log.register().lease(edge)).isNull();
+        assertThat(log.registry().removal(edge)).isNull();
+        assertThat(log.registry().lease(edge)).isNull();
         assertThat(leftovers()).isEmpty();
         assertThat(hasTopic()).isFalse();
         assertThat(count("removed")).isPositive();
@@ -262,8 +262,8 @@ class EdgeRemovalIT {
 
     private void assertStays() throws Exception {
         log.readToEnd();
-        assertThat(log.register().removal(edge)).isNull();
-        assertThat(log.register().lease(edge)).isNotNull();
+        assertThat(log.registry().removal(edge)).isNull();
+        assertThat(log.registry().lease(edge)).isNotNull();
         assertThat(hasTopic()).isTrue();
         assertThat(count("returned")).isEqualTo(1);
         assertThat(count("removed")).isZero();
@@ -280,12 +280,12 @@ class EdgeRemovalIT {
     }
 
     private RemovalPhase phase() {
-        Removal now = Objects.requireNonNull(log.register().removal(edge));
+        Removal now = Objects.requireNonNull(log.registry().removal(edge));
         return now.phase();
     }
 
-    private List<EdgeLeftovers> leftovers() {
-        return EdgeLeftovers.find(CONNECTION, "test", TOPICS, edge);
+    private List<EdgeStateRecord> leftovers() {
+        return EdgeStateRecord.find(CONNECTION, TOPICS, edge);
     }
 
     private boolean hasTopic() throws Exception {

@@ -34,14 +34,14 @@ public final class DeadLetters {
     public static final String SOURCE_OFFSET = "source-offset";
 
     /** Header, only where the failed record is left out: why. */
-    public static final String LEFT_OUT = "left-out";
+    public static final String OMITTED = "omitted";
 
     private static final int MAX_DETAIL = 1_000;
 
     private DeadLetters() {}
 
-    /** Whether Kafka takes a dead letter with the whole failed record; if not, use {@link #leftOut} instead. */
-    public static boolean hasRoomFor(byte @Nullable [] key, byte @Nullable [] value, Headers headers) {
+    /** Whether Kafka takes a dead letter with the whole failed record; if not, use {@link #omitted} instead. */
+    public static boolean fits(byte @Nullable [] key, byte @Nullable [] value, Headers headers) {
         long bytes = (key == null ? 0 : key.length) + (value == null ? 0L : value.length);
         for (Header header : headers) {
             // a char takes at most 3 bytes of UTF-8; 10 bytes are for the two lengths that are written, too
@@ -51,8 +51,8 @@ public final class DeadLetters {
     }
 
     /** What a dead letter has in the place of key, value and headers of the failed record. */
-    public static Iterable<Header> leftOut() {
-        return List.of(header(LEFT_OUT, "too large"));
+    public static Iterable<Header> omitted() {
+        return List.of(header(OMITTED, "too large"));
     }
 
     /** The headers that a dead letter has beyond those of the failed record. */
@@ -69,8 +69,8 @@ public final class DeadLetters {
     /** The dead letter of a failed record, for the only partition of {@code deadLetters}. */
     public static ProducerRecord<byte[], byte[]> record(
             String deadLetters, ConsumerRecord<byte[], byte[]> failed, String reason, @Nullable String detail) {
-        boolean whole = hasRoomFor(failed.key(), failed.value(), failed.headers());
-        Headers headers = new RecordHeaders(whole ? failed.headers() : leftOut());
+        boolean whole = fits(failed.key(), failed.value(), failed.headers());
+        Headers headers = new RecordHeaders(whole ? failed.headers() : omitted());
         headers(reason, detail, failed.topic(), failed.partition(), failed.offset())
                 .forEach(headers::add);
         return new ProducerRecord<>(

@@ -7,9 +7,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -22,44 +21,41 @@ import org.jspecify.annotations.Nullable;
  * and then reads up to it knows everything that came before it. All processes see the same order, so they agree on who
  * was first. For one thread.
  *
- * @see EdgeRegister
+ * @see EdgeRegistry
  */
 public final class EdgesLog implements AutoCloseable {
 
-    private static final Duration POLL = Duration.ofMillis(200);
-    private static final int PATIENCE_MS = 30_000;
-    /** Closing a consumer waits for the fetch that is under way, so that must be short. */
-    private static final int FETCH_MS = 100;
+    private static final int TIMEOUT_MS = 30_000;
 
     private final TopicPartition partition;
-    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final TopicReader reader;
     private final KafkaConnection kafka;
     private final String clientId;
     /** Made at the first write; null in a process that only reads. */
     private @Nullable KafkaProducer<byte[], byte[]> producer;
 
-    private final EdgeRegister register = new EdgeRegister();
+    private final EdgeRegistry registry = new EdgeRegistry();
+
+    /** Whether the registry has to be read again from the beginning. */
+    private boolean stale;
 
     /** Connects; nothing is read yet. */
     public EdgesLog(KafkaConnection kafka, String clientId, TopicCatalogue topics) {
         this.kafka = kafka;
         this.clientId = clientId;
         this.partition = new TopicPartition(topics.edges(), 0);
-        Map<String, Object> reading = kafka.consumer(clientId);
-        reading.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, FETCH_MS);
-        this.consumer = new KafkaConsumer<>(reading);
-        consumer.assign(List.of(partition));
-        consumer.seekToBeginning(List.of(partition));
+        // probes carry the log append time, by which leases expire
+        this.reader = TopicReader.openUnfiltered(kafka.consumer(clientId)).assign(List.of(partition));
     }
 
     /** What was read so far. */
-    public EdgeRegister register() {
-        return register;
+    public EdgeRegistry registry() {
+        return registry;
     }
 
     /** Reads what is there now. */
     public void readToEnd() {
-        readTo(consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L) - 1, news -> {});
+        reader.readToEnd(record -> apply(record, event -> {}));
     }
 
     /**
@@ -68,20 +64,20 @@ public final class EdgesLog implements AutoCloseable {
      * @param each as in {@link #read}
      * @throws KafkaException if that takes more than 30 s
      */
-    public void readTo(long offset, Consumer<EdgeNews> each) {
-        if (!await(() -> consumer.position(partition) > offset, Duration.ofMillis(PATIENCE_MS), each)) {
-            throw new KafkaException(
-                    partition.topic() + " could not be read up to " + offset + " within " + PATIENCE_MS + " ms");
+    public void readTo(long offset, Consumer<EdgeEvent> each) {
+        if (!await(() -> reader.hasReached(Map.of(partition, offset + 1)), Duration.ofMillis(TIMEOUT_MS), each)) {
+            throw new KafkaException("Timed out after " + TIMEOUT_MS + " ms reading Kafka topic " + partition.topic()
+                    + " up to offset " + offset);
         }
     }
 
     /** Reads on until the condition holds; false if it did not in time. */
-    public boolean await(BooleanSupplier condition, Duration atMost) {
-        return await(condition, atMost, news -> {});
+    public boolean await(BooleanSupplier condition, Duration timeout) {
+        return await(condition, timeout, event -> {});
     }
 
-    private boolean await(BooleanSupplier condition, Duration atMost, Consumer<EdgeNews> each) {
-        long end = System.nanoTime() + atMost.toNanos();
+    private boolean await(BooleanSupplier condition, Duration timeout, Consumer<EdgeEvent> each) {
+        long end = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
                 return false;
@@ -91,30 +87,68 @@ public final class EdgesLog implements AutoCloseable {
         return true;
     }
 
-    /** Reads what came, or waits a moment for it; hands over each record after the register has read it. */
-    public void read(Consumer<EdgeNews> each) {
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-            if (record.key() != null) {
-                register.read(record.offset(), record.timestamp(), record.key(), record.value())
-                        .ifPresent(each);
-            }
+    /** Polls once; passes on each event after the registry has applied it. */
+    public void read(Consumer<EdgeEvent> each) {
+        reader.poll().forEach(record -> apply(record, each));
+    }
+
+    private void apply(ConsumerRecord<byte[], byte[]> record, Consumer<EdgeEvent> each) {
+        if (record.key() != null) {
+            registry.read(record.offset(), record.timestamp(), record.key(), record.value())
+                    .ifPresent(each);
         }
+    }
+
+    /**
+     * Hands this log to a follower, not yet started, that continues where the log stands and closes it. If the topic is
+     * truncated or recreated, the registry is rebuilt without events before the task runs again.
+     *
+     * @param task calls {@link #read}; may also write
+     */
+    public TopicFollower follower(TopicFollower.Task task) {
+        return new TopicFollower(reader, new TopicFollower.Task() {
+            @Override
+            public void poll() throws InterruptedException {
+                if (stale) {
+                    registry.clear();
+                    reader.seekToBeginning(List.of(partition));
+                    readToEnd();
+                    stale = false;
+                }
+                task.poll();
+            }
+
+            @Override
+            public void onError(RuntimeException error) {
+                stale |= error instanceof OffsetOutOfRangeException;
+                task.onError(error);
+            }
+
+            @Override
+            public void onStop(@Nullable Throwable cause) {
+                try {
+                    task.onStop(cause);
+                } finally {
+                    closeProducer();
+                }
+            }
+        });
     }
 
     /**
      * Writes a record.
      *
      * @return its offset
-     * @throws KafkaException if Kafka does not take it
+     * @throws KafkaException if Kafka does not acknowledge it
      */
     public long write(byte[] key, byte @Nullable [] value) throws InterruptedException {
         try {
             return producer()
                     .send(new ProducerRecord<>(partition.topic(), partition.partition(), key, value))
-                    .get(PATIENCE_MS + 1_000L, TimeUnit.MILLISECONDS)
+                    .get(TIMEOUT_MS + 1_000L, TimeUnit.MILLISECONDS)
                     .offset();
         } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
-            throw new KafkaException("Kafka did not take a record of " + partition.topic() + ": " + e, e);
+            throw new KafkaException("Failed to write to Kafka topic " + partition.topic() + ": " + e, e);
         }
     }
 
@@ -122,20 +156,25 @@ public final class EdgesLog implements AutoCloseable {
         KafkaProducer<byte[], byte[]> opened = producer;
         if (opened == null) {
             Map<String, Object> settings = kafka.producer(clientId);
-            settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, PATIENCE_MS);
-            settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, PATIENCE_MS / 2);
-            settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, PATIENCE_MS);
+            settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT_MS);
+            settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MS / 2);
+            settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
             opened = new KafkaProducer<>(settings);
             producer = opened;
         }
         return opened;
     }
 
-    @Override
-    public void close() {
+    private void closeProducer() {
         if (producer != null) {
             producer.close(Duration.ofSeconds(2));
         }
-        consumer.close();
+    }
+
+    @Override
+    public void close() {
+        try (reader) {
+            closeProducer();
+        }
     }
 }

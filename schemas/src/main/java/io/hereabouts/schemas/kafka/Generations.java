@@ -1,6 +1,6 @@
 package io.hereabouts.schemas.kafka;
 
-import io.hereabouts.schemas.avro.Growth;
+import io.hereabouts.schemas.avro.PartitionExpansionState;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +12,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
  * Which generations there are, and which of them publications go to: what the only record of the Kafka topic
- * {@code generations} says. A system grows by {@link #preparing}, {@link #switched} and {@link #grown}, in this order.
+ * {@code generations} says. A system grows by {@link #preparing}, {@link #switched} and {@link #completed}, in this order.
  * Immutable.
  *
  * @param current the one that routers route
@@ -23,7 +23,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
  */
 public record Generations(Generation current, Optional<Generation> next, boolean switching, int highest) {
 
-    private static final byte[] KEY = "growth".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] KEY = "generations".getBytes(StandardCharsets.UTF_8);
     private static final String HIGHEST = "highest";
 
     /** @throws IllegalArgumentException if there is no next one to switch to, or the numbers do not ascend */
@@ -55,7 +55,7 @@ public record Generations(Generation current, Optional<Generation> next, boolean
     }
 
     /** The next generation is given up. */
-    public Generations takenBack() {
+    public Generations aborted() {
         return new Generations(current, Optional.empty(), false, highest);
     }
 
@@ -65,7 +65,7 @@ public record Generations(Generation current, Optional<Generation> next, boolean
     }
 
     /** The next generation is the only one. */
-    public Generations grown() {
+    public Generations completed() {
         return only(next.orElseThrow());
     }
 
@@ -86,7 +86,7 @@ public record Generations(Generation current, Optional<Generation> next, boolean
 
     /** Value of the record. */
     byte[] value() {
-        return Framing.encode(new Growth(
+        return Framing.encode(new PartitionExpansionState(
                 current.number(),
                 current.partitions(),
                 next.map(Generation::number).orElse(0),
@@ -101,7 +101,7 @@ public record Generations(Generation current, Optional<Generation> next, boolean
 
     /** What a record says. */
     static Generations parse(byte[] value, Headers headers) throws UndecodableException {
-        Growth growth = Framing.decode(value, Growth.class);
+        PartitionExpansionState growth = Framing.decode(value, PartitionExpansionState.class);
         Header highest = headers.lastHeader(HIGHEST);
         try {
             return new Generations(

@@ -17,11 +17,11 @@ public final class KafkaPing implements AutoCloseable {
 
     public KafkaPing(KafkaConnection kafka, String clientId) {
         this.servers = kafka.bootstrapServers();
-        this.admin = Admin.create(impatient(kafka, clientId));
+        this.admin = Admin.create(withShortTimeouts(kafka, clientId));
     }
 
     /** Settings of an admin client that gives Kafka two seconds for an answer. */
-    public static Map<String, Object> impatient(KafkaConnection kafka, String clientId) {
+    public static Map<String, Object> withShortTimeouts(KafkaConnection kafka, String clientId) {
         Map<String, Object> settings = kafka.base(clientId);
         settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
         settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);

@@ -115,7 +115,7 @@ public final class Keys {
     }
 
     /** Key in {@code edges} under which somebody asks whether an edge lives, which then renews its lease at once. */
-    public static byte[] leaseQuestion(EdgeId edge) {
+    public static byte[] leasePing(EdgeId edge) {
         return utf8("?|" + edge.value());
     }
 

@@ -169,15 +169,14 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
 
     @Override
     public Optional<String> dead() {
-        if (!topic.isAlive()) {
-            return Optional.of("the thread that follows the generations has ended");
-        }
-        return running.values().stream().flatMap(part -> part.dead().stream()).findFirst();
+        return topic.dead().or(() -> running.values().stream()
+                .flatMap(part -> part.dead().stream())
+                .findFirst());
     }
 
     @Override
     public List<String> notReady() {
-        List<String> reasons = new ArrayList<>();
+        List<String> reasons = new ArrayList<>(topic.notReady());
         problems.forEach((generation, problem) -> reasons.add("cannot start for " + generation + ": " + problem));
         running.forEach((generation, part) -> part.notReady()
                 .forEach(reason -> reasons.add(

@@ -48,7 +48,7 @@ public final class TopicAdmin implements AutoCloseable {
     }
 
     /** The catalogue in the generation that Kafka has now; as the settings have it where there are no topics yet. */
-    public TopicCatalogue asGrown() throws InterruptedException, ExecutionException, TimeoutException {
+    public TopicCatalogue currentCatalogue() throws InterruptedException, ExecutionException, TimeoutException {
         return partitionsOf(catalogue.generations()).isEmpty()
                 ? catalogue
                 : catalogue.at(

@@ -231,7 +231,7 @@ public record TopicCatalogue(
         String wrong = "has " + found + " partitions, expected " + topic.partitions();
         boolean isSet = List.of(publications(), filters(), entities()).contains(topic.name());
         String set = wrong + ": set topics.partitions=" + found;
-        String grow = "run 'hereabouts topics grow --partitions " + Math.max(found, topic.partitions()) + "'";
+        String grow = "run 'hereabouts topics expand --partitions " + Math.max(found, topic.partitions()) + "'";
         if (isSet && found > 0 && found < topic.partitions()) {
             return set + " and " + grow;
         }

@@ -37,7 +37,7 @@ public final class TopicWait {
             throws InterruptedException, TimeoutException {
         long deadline = System.nanoTime() + atMost.toNanos();
         String last = "";
-        try (Admin admin = Admin.create(KafkaPing.impatient(kafka, "hereabouts-start"))) {
+        try (Admin admin = Admin.create(KafkaPing.withShortTimeouts(kafka, "hereabouts-start"))) {
             while (true) {
                 List<String> needed = new ArrayList<>();
                 String now = missing(admin, kafka, topics, needed);

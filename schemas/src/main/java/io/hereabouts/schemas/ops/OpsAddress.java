@@ -1,7 +1,5 @@
 package io.hereabouts.schemas.ops;
 
-import io.hereabouts.schemas.settings.StackSettings;
-
 /**
  * Where a process answers about itself.
  *
@@ -20,10 +18,5 @@ public record OpsAddress(String host, int port) {
         if (port < 0 || port > MAX_PORT) {
             throw new IllegalArgumentException("http.port is " + port + ", expected 0 to " + MAX_PORT);
         }
-    }
-
-    /** As the settings say. */
-    public static OpsAddress of(StackSettings settings) {
-        return new OpsAddress(settings.http().host(), settings.http().port());
     }
 }

@@ -6,10 +6,10 @@ import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.avro.FilterInterest;
-import io.hereabouts.schemas.avro.Growth;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Owner;
+import io.hereabouts.schemas.avro.PartitionExpansionState;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.avro.SessionClaim;
@@ -21,6 +21,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.apache.avro.Schema;
 
 /**
@@ -37,16 +38,16 @@ public final class SchemaIds {
     public static final int FILTER_INTEREST = 4;
     public static final int OWNER = 5;
     public static final int DELIVERY = 6;
-    public static final int RESOLVED = 14;
+    public static final int RESOLVED = 7;
     public static final int APPLIED = 8;
     public static final int ENTITY = 9;
     public static final int SUBSCRIPTION = 10;
-    public static final int EDGE_LEASE = 15;
+    public static final int EDGE_LEASE = 11;
     public static final int NEIGHBORHOOD_STATUS = 12;
-    public static final int GROWTH = 13;
-    public static final int EDGE_REMOVAL = 16;
-    public static final int WILL = 17;
-    public static final int SESSION_CLAIM = 18;
+    public static final int PARTITION_EXPANSION_STATE = 13;
+    public static final int EDGE_REMOVAL = 14;
+    public static final int WILL = 15;
+    public static final int SESSION_CLAIM = 16;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -61,23 +62,27 @@ public final class SchemaIds {
             Map.entry(SUBSCRIPTION, Subscription.getClassSchema()),
             Map.entry(NEIGHBORHOOD_STATUS, NeighborhoodStatus.getClassSchema()),
             Map.entry(EDGE_LEASE, EdgeLease.getClassSchema()),
-            Map.entry(GROWTH, Growth.getClassSchema()),
+            Map.entry(PARTITION_EXPANSION_STATE, PartitionExpansionState.getClassSchema()),
             Map.entry(EDGE_REMOVAL, EdgeRemoval.getClassSchema()),
             Map.entry(WILL, Will.getClassSchema()),
             Map.entry(SESSION_CLAIM, SessionClaim.getClassSchema()));
 
     /** By old id, the schemas that earlier releases wrote and this one does not. */
-    private static final Map<Integer, Schema> RETIRED =
-            Map.of(7, read("retired/7-resolved.avsc"), 11, read("retired/11-edge_lease.avsc"));
+    private static final Map<Integer, Schema> RETIRED = read(Map.of());
 
     /** By new id, the schemas that the next release writes and this one does not. */
-    private static final Map<Integer, Schema> NEXT = Map.of();
+    private static final Map<Integer, Schema> NEXT = read(Map.of());
 
     static final SchemaTable TABLE = new SchemaTable(CURRENT, RETIRED, NEXT);
 
     private SchemaIds() {}
 
-    private static Schema read(String file) {
+    /** Parses schemas from the resources of this package, given as file names by id. */
+    private static Map<Integer, Schema> read(Map<Integer, String> files) {
+        return files.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, file -> parse(file.getValue())));
+    }
+
+    private static Schema parse(String file) {
         try (InputStream in = SchemaIds.class.getResourceAsStream(file)) {
             return new Schema.Parser().parse(Objects.requireNonNull(in, file));
         } catch (IOException e) {

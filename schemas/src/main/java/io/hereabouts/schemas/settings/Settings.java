@@ -3,6 +3,7 @@ package io.hereabouts.schemas.settings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.ops.OpsAddress;
 import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
@@ -152,6 +153,15 @@ public final class Settings {
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingsException(List.of(String.valueOf(e.getMessage())));
         }
+    }
+
+    /**
+     * Where the process serves metrics and health.
+     *
+     * @throws IllegalArgumentException naming the setting that is wrong
+     */
+    public static OpsAddress opsAddress(StackSettings settings) {
+        return new OpsAddress(settings.http().host(), settings.http().port());
     }
 
     /**

@@ -219,7 +219,7 @@ public interface StackSettings {
          * broker to take them; beyond that the edge reads no more.
          */
         @WithDefault("268435456")
-        long stagedBytes();
+        long backpressureBytes();
 
         /** What is dropped where a client has no room for more. */
         @WithDefault("discard-new")
@@ -327,7 +327,7 @@ public interface StackSettings {
 
         /** After so long without a heartbeat an edge gets no publications for a group that has other edges. */
         @WithDefault("30s")
-        Duration edgeSilence();
+        Duration edgeTimeout();
     }
 
     /** Named as Kafka Streams names them. */

@@ -3,7 +3,7 @@ package io.hereabouts.schemas.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.schemas.avro.Growth;
+import io.hereabouts.schemas.avro.PartitionExpansionState;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
@@ -27,15 +27,15 @@ class GenerationsTest {
         assertThat(preparing.all()).isEqualTo(List.of(FIRST, SECOND));
         assertThat(switched.published()).isEqualTo(SECOND);
         assertThat(switched.current()).isEqualTo(FIRST);
-        assertThat(switched.grown()).isEqualTo(Generations.only(SECOND));
-        for (Generations state : List.of(only, preparing, preparing.takenBack(), switched, switched.grown())) {
+        assertThat(switched.completed()).isEqualTo(Generations.only(SECOND));
+        for (Generations state : List.of(only, preparing, preparing.aborted(), switched, switched.completed())) {
             assertThat(Generations.parse(state.value(), state.headers())).isEqualTo(state);
         }
     }
 
     @Test
     void shouldNotUseTheNumberOfAGenerationThatWasTakenBackAgain() {
-        Generations takenBack = Generations.only(FIRST).preparing(20).takenBack();
+        Generations takenBack = Generations.only(FIRST).preparing(20).aborted();
 
         assertThat(takenBack.all()).containsExactly(FIRST);
         assertThat(takenBack.preparing(20).next()).contains(new Generation(3, 20));
@@ -66,9 +66,11 @@ class GenerationsTest {
         assertThatThrownBy(() -> new Generations(SECOND, Optional.of(FIRST), false, 2))
                 .hasMessage("generation 1 (12 partitions) does not follow generation 2 (20 partitions)");
         assertThatThrownBy(() -> Generation.first(0)).hasMessage("topics.partitions is 0, expected at least 1");
-        assertThatThrownBy(() -> Generations.parse(Framing.encode(new Growth(0, 12, 0, 0, false)), new RecordHeaders()))
+        assertThatThrownBy(() -> Generations.parse(
+                        Framing.encode(new PartitionExpansionState(0, 12, 0, 0, false)), new RecordHeaders()))
                 .isInstanceOf(UndecodableException.class);
-        assertThatThrownBy(() -> Generations.parse(Framing.encode(new Growth(1, 12, 0, 0, true)), new RecordHeaders()))
+        assertThatThrownBy(() -> Generations.parse(
+                        Framing.encode(new PartitionExpansionState(1, 12, 0, 0, true)), new RecordHeaders()))
                 .isInstanceOf(UndecodableException.class);
     }
 }

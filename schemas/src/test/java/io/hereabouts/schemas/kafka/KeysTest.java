@@ -68,11 +68,11 @@ class KeysTest {
         assertThat(Keys.parseInterest(Keys.interest(interest))).isEqualTo(interest);
         assertThat(Keys.parseFilterInterest(Keys.filterInterest(interest))).isEqualTo(interest);
 
-        HandedOn handedOn = new HandedOn(interest, 3);
-        Headers headers = new RecordHeaders().add(HandedOn.HEADER, handedOn.bytes());
-        assertThat(HandedOn.in(headers)).contains(handedOn);
-        assertThat(HandedOn.timesIn(headers)).isEqualTo(3);
-        assertThat(HandedOn.timesIn(new RecordHeaders())).isZero();
+        RerouteHeader handedOn = new RerouteHeader(interest, 3);
+        Headers headers = new RecordHeaders().add(RerouteHeader.HEADER, handedOn.bytes());
+        assertThat(RerouteHeader.of(headers)).contains(handedOn);
+        assertThat(RerouteHeader.hopsIn(headers)).isEqualTo(3);
+        assertThat(RerouteHeader.hopsIn(new RecordHeaders())).isZero();
     }
 
     @ParameterizedTest
@@ -82,8 +82,8 @@ class KeysTest {
         byte[] header = new byte[key.length + 1];
         System.arraycopy(key, 0, header, 1, key.length);
         header[0] = 1;
-        Headers headers = new RecordHeaders().add(HandedOn.HEADER, header);
-        assertThatThrownBy(() -> HandedOn.in(headers)).isInstanceOf(UndecodableException.class);
+        Headers headers = new RecordHeaders().add(RerouteHeader.HEADER, header);
+        assertThatThrownBy(() -> RerouteHeader.of(headers)).isInstanceOf(UndecodableException.class);
     }
 
     @Test

@@ -55,7 +55,7 @@ class PerGenerationIT {
                 @Override
                 public void becomeCurrent(Closing part) {}
             })) {
-                GenerationsTopic.write(kafka, topics, growing.switched().grown());
+                GenerationsTopic.write(kafka, topics, growing.switched().completed());
                 first.closes.get(20, TimeUnit.SECONDS);
                 Optional<String> dead = parts.dead();
                 List<String> notReady = parts.notReady();

@@ -15,19 +15,20 @@ class RecordHeadersTest {
     @Test
     void shouldStampATombstoneWithEightBytesBigEndian() {
         Headers headers = new RecordHeaders();
-        Stamps.headers(0x0102, Long.MAX_VALUE).forEach(headers::add);
+        EpochVersionHeaders.headers(0x0102, Long.MAX_VALUE).forEach(headers::add);
 
         assertThat(headers.lastHeader("epoch").value()).containsExactly(0, 0, 0, 0, 0, 0, 1, 2);
         assertThat(headers.lastHeader("version").value()).containsExactly(0x7f, -1, -1, -1, -1, -1, -1, -1);
-        assertThat(Stamps.epoch(headers)).hasValue(0x0102);
-        assertThat(Stamps.version(headers)).hasValue(Long.MAX_VALUE);
+        assertThat(EpochVersionHeaders.epoch(headers)).hasValue(0x0102);
+        assertThat(EpochVersionHeaders.version(headers)).hasValue(Long.MAX_VALUE);
     }
 
     @Test
     void shouldFindNoStampWhereThereIsNone() {
-        assertThat(Stamps.epoch(new RecordHeaders())).isEmpty();
-        assertThat(Stamps.epoch(new RecordHeaders().add("epoch", null))).isEmpty();
-        assertThat(Stamps.version(new RecordHeaders().add("version", new byte[7])))
+        assertThat(EpochVersionHeaders.epoch(new RecordHeaders())).isEmpty();
+        assertThat(EpochVersionHeaders.epoch(new RecordHeaders().add("epoch", null)))
+                .isEmpty();
+        assertThat(EpochVersionHeaders.version(new RecordHeaders().add("version", new byte[7])))
                 .isEmpty();
     }
 
@@ -65,7 +66,7 @@ class RecordHeadersTest {
         assertThat(dead.key()).isNull();
         assertThat(dead.value()).isNull();
         assertThat(dead.headers().lastHeader("own")).isNull();
-        assertThat(text(dead, "left-out")).isEqualTo("too large");
+        assertThat(text(dead, "omitted")).isEqualTo("too large");
         assertThat(text(dead, "source-offset")).isEqualTo("18");
         assertThat(text(dead, "detail")).startsWith("a key such as x").hasSizeLessThan(1_100);
     }

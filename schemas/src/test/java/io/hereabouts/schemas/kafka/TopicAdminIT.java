@@ -36,7 +36,7 @@ class TopicAdminIT {
 
             assertThat(admin.check(more.fixed()))
                     .contains("hereabouts.publications: has 3 partitions, expected 4: set topics.partitions=3 and run"
-                            + " 'hereabouts topics grow --partitions 4'")
+                            + " 'hereabouts topics expand --partitions 4'")
                     .contains("hereabouts.publications: retention.ms is 86400000, expected 3600000");
         }
     }

@@ -7,10 +7,10 @@ import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.avro.FilterInterest;
 import io.hereabouts.schemas.avro.FilterPosition;
-import io.hereabouts.schemas.avro.Growth;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Owner;
+import io.hereabouts.schemas.avro.PartitionExpansionState;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.avro.SessionClaim;
@@ -21,7 +21,6 @@ import io.hereabouts.schemas.avro.Will;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -31,16 +30,13 @@ import org.apache.avro.specific.SpecificRecord;
 final class Records {
 
     /** The highest id. */
-    static final int HIGHEST = 18;
-
-    /** Ids that nothing is written with any more. */
-    private static final Set<Integer> RETIRED = Set.of(7, 11);
+    static final int HIGHEST = 16;
 
     private Records() {}
 
     /** The ids that there is a record of. */
     static IntStream kinds() {
-        return IntStream.rangeClosed(1, HIGHEST).filter(id -> !RETIRED.contains(id));
+        return IntStream.rangeClosed(1, HIGHEST);
     }
 
     static SpecificRecord random(SplittableRandom r, int kind) {
@@ -83,7 +79,8 @@ final class Records {
             case SchemaIds.EDGE_REMOVAL -> new EdgeRemoval(text(r), text(r));
             case SchemaIds.NEIGHBORHOOD_STATUS ->
                 new NeighborhoodStatus(text(r), number(r), integer(r), list(r, () -> text(r)), text(r));
-            case SchemaIds.GROWTH -> new Growth(integer(r), integer(r), integer(r), integer(r), r.nextBoolean());
+            case SchemaIds.PARTITION_EXPANSION_STATE ->
+                new PartitionExpansionState(integer(r), integer(r), integer(r), integer(r), r.nextBoolean());
             default -> throw new IllegalArgumentException("kind " + kind);
         };
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.avro.Resolved;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -48,18 +47,16 @@ class SchemaIdsTest {
                         Map.entry(4, 87_989_855_062_577_367L),
                         Map.entry(5, 7_880_541_375_343_791_684L),
                         Map.entry(6, -3_546_931_179_025_968_915L),
-                        Map.entry(7, -3_023_618_803_979_473_619L),
+                        Map.entry(7, 2_010_305_391_017_914_227L),
                         Map.entry(8, 3_950_848_105_858_447_488L),
                         Map.entry(9, -432_178_933_068_339_896L),
                         Map.entry(10, 2_203_989_897_059_275_020L),
-                        Map.entry(11, -4_906_042_682_292_947_706L),
+                        Map.entry(11, 1_861_360_933_121_446_035L),
                         Map.entry(12, 603_159_780_400_418_574L),
                         Map.entry(13, 6_184_325_974_077_373_055L),
-                        Map.entry(14, 2_010_305_391_017_914_227L),
-                        Map.entry(15, 1_861_360_933_121_446_035L),
-                        Map.entry(16, 730_440_436_801_057_588L),
-                        Map.entry(17, -7_571_773_366_206_133_656L),
-                        Map.entry(18, -1_993_891_888_738_277_246L)));
+                        Map.entry(14, 730_440_436_801_057_588L),
+                        Map.entry(15, -7_571_773_366_206_133_656L),
+                        Map.entry(16, -1_993_891_888_738_277_246L)));
     }
 
     @Test
@@ -77,22 +74,17 @@ class SchemaIdsTest {
     }
 
     @Test
-    void shouldReadAnswersAndLeasesOfTheFirstGeneration() throws Exception {
-        GenericData.Record resolved = new GenericData.Record(SchemaIds.TABLE.schemaOf(7));
-        resolved.put("requestId", 5L);
-        resolved.put("reasonCode", 0);
-        resolved.put("reasonString", "");
-        resolved.put("worldVersion", 3L);
-        resolved.put("entityCount", 0);
-        resolved.put("positions", List.of());
-        assertThat(Framing.decode(written(7, resolved))).isEqualTo(new Resolved(5L, 0, "", 3L, 0, List.of(), 1));
-
-        GenericData.Record lease = new GenericData.Record(SchemaIds.TABLE.schemaOf(11));
+    void shouldFillInTheDefaultsOfFieldsThatARetiredSchemaLacks() throws Exception {
+        Schema retired = withoutFieldsWithDefaults(EdgeLease.getClassSchema());
+        Framing.Codec codec = new Framing.Codec(new SchemaTable(
+                Map.of(SchemaIds.EDGE_LEASE, EdgeLease.getClassSchema()), Map.of(OLD, retired), Map.of()));
+        GenericData.Record lease = new GenericData.Record(retired);
         lease.put("host", "h");
         lease.put("deliveriesTopic", "d");
         lease.put("generation", 1);
         lease.put("heartbeat", 9L);
-        assertThat(Framing.decode(written(11, lease))).isEqualTo(new EdgeLease("h", "d", 1, 9L, 1, ""));
+
+        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", "d", 1, 9L, 1, ""));
     }
 
     @Test
@@ -208,7 +200,10 @@ class SchemaIdsTest {
 
     /** A publication as a release before the fields with defaults would have written it. */
     private static Schema withoutNullableFields() {
-        Schema current = Publication.getClassSchema();
+        return withoutFieldsWithDefaults(Publication.getClassSchema());
+    }
+
+    private static Schema withoutFieldsWithDefaults(Schema current) {
         List<Schema.Field> fields = current.getFields().stream()
                 .filter(field -> !field.hasDefaultValue())
                 .map(field -> new Schema.Field(field.name(), field.schema()))

@@ -1,8 +1,8 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.kafka.PartitionReader;
+import io.hereabouts.schemas.kafka.TopicReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
@@ -17,7 +17,7 @@ public final class CompactedView {
     /** By {@code partition/key}; values by their hash. */
     public static Map<String, Integer> of(KafkaConnection kafka, String topic) {
         Map<String, Integer> view = new TreeMap<>();
-        PartitionReader.readAll(kafka, topic, record -> apply(record, view));
+        TopicReader.readAll(kafka, topic, record -> apply(record, view));
         return view;
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * order in which everything about edges happened. Times are those at which Kafka appended a record, so the clocks of
  * the hosts do not matter. For one thread.
  */
-public final class EdgeRegister {
+public final class EdgeRegistry {
 
     /**
      * The last heartbeat of an edge.
@@ -50,7 +50,7 @@ public final class EdgeRegister {
      *
      * @return what it was about; empty if it is a probe or cannot be read
      */
-    public Optional<EdgeNews> read(long offset, long appendedAt, byte[] key, byte @Nullable [] value) {
+    public Optional<EdgeEvent> read(long offset, long appendedAt, byte[] key, byte @Nullable [] value) {
         end = offset + 1;
         now = appendedAt;
         if (Keys.isProbe(key)) {
@@ -59,7 +59,7 @@ public final class EdgeRegister {
         String text = new String(key, StandardCharsets.UTF_8);
         try {
             if (text.startsWith("?|")) {
-                return Optional.of(new EdgeNews(EdgeId.of(text.substring(2)), EdgeNews.Kind.QUESTION));
+                return Optional.of(new EdgeEvent(EdgeId.of(text.substring(2)), EdgeEvent.Kind.PING));
             }
             return Optional.of(
                     text.startsWith("x|")
@@ -71,7 +71,7 @@ public final class EdgeRegister {
         }
     }
 
-    private EdgeNews removal(EdgeId edge, long offset, long appendedAt, byte @Nullable [] value)
+    private EdgeEvent removal(EdgeId edge, long offset, long appendedAt, byte @Nullable [] value)
             throws UndecodableException {
         if (value == null) {
             removals.remove(edge);
@@ -80,24 +80,31 @@ public final class EdgeRegister {
             removals.put(
                     edge, new Removal(RemovalPhase.valueOf(removal.getPhase()), removal.getHost(), offset, appendedAt));
         }
-        return new EdgeNews(edge, EdgeNews.Kind.REMOVAL);
+        return new EdgeEvent(edge, EdgeEvent.Kind.REMOVAL);
     }
 
-    private EdgeNews lease(EdgeId edge, long offset, long appendedAt, byte @Nullable [] value)
+    private EdgeEvent lease(EdgeId edge, long offset, long appendedAt, byte @Nullable [] value)
             throws UndecodableException {
         if (value == null) {
             leases.remove(edge);
-            return new EdgeNews(edge, EdgeNews.Kind.LEASE_GONE);
+            return new EdgeEvent(edge, EdgeEvent.Kind.LEASE_DELETED);
         }
         EdgeLease lease = Framing.decode(value, EdgeLease.class);
         leases.put(
                 edge,
                 new Lease(
                         lease.getRun(), lease.getHost(), lease.getGeneration(), lease.getReady(), offset, appendedAt));
-        return new EdgeNews(edge, EdgeNews.Kind.HEARTBEAT);
+        return new EdgeEvent(edge, EdgeEvent.Kind.HEARTBEAT);
     }
 
-    /** The offset behind the last record that was read. */
+    void clear() {
+        leases.clear();
+        removals.clear();
+        end = 0;
+        now = 0;
+    }
+
+    /** The offset after the last record that was read. */
     public long end() {
         return end;
     }
@@ -128,7 +135,7 @@ public final class EdgeRegister {
     }
 
     /** Edges whose last heartbeat came at least {@code expiry} before the last record of all. */
-    public List<EdgeId> silentFor(Duration expiry) {
+    public List<EdgeId> expired(Duration expiry) {
         return leases.entrySet().stream()
                 .filter(lease -> now - lease.getValue().appendedAt() >= expiry.toMillis())
                 .map(Map.Entry::getKey)

@@ -1,4 +1,4 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +42,7 @@ class ExplanationIT {
             KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
             long heardOf = subscribeAndRenew(kafka);
             RouterConfig router = RouterConfig.builder(kafka, TOPICS)
-                    .edgeSilence(Duration.ofMinutes(2))
+                    .edgeTimeout(Duration.ofMinutes(2))
                     .build();
 
             assertThat(lease(router, heardOf + 119_999))
@@ -72,7 +72,7 @@ class ExplanationIT {
     private static Step lease(RouterConfig router, long now) throws Exception {
         Clock clock = Clock.fixed(Instant.ofEpochMilli(now), ZoneOffset.UTC);
         return Explanation.of(
-                        new Explanation.Stack(router.kafka(), router.topics(), router.edgeSilence()),
+                        new Explanation.Stack(router.kafka(), router.topics(), router.edgeTimeout()),
                         "car",
                         EntityId.of("zone/1"),
                         null,

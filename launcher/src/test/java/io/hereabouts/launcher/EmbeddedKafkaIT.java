@@ -1,4 +1,4 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,7 +1,7 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher.expansion;
 
 import io.hereabouts.launcher.Wiring;
-import io.hereabouts.schemas.kafka.EdgeRegister.Lease;
+import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
@@ -29,7 +29,7 @@ import org.apache.kafka.common.TopicPartition;
  * <p>No publication is lost or overtakes another. Publications go to the next generation when every interest of every
  * edge is active in it; the old topic then refuses writes; and the next one is routed when all of the old one is.
  */
-public final class Growth implements AutoCloseable {
+public final class PartitionExpansion implements AutoCloseable {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LOOK = Duration.ofMillis(100);
@@ -50,7 +50,7 @@ public final class Growth implements AutoCloseable {
      * @param patience how long each step may take
      * @param progress told what is done and waited for, a line each
      */
-    public Growth(Wiring wiring, Set<String> without, Duration patience, Consumer<String> progress) {
+    public PartitionExpansion(Wiring wiring, Set<String> without, Duration patience, Consumer<String> progress) {
         this.wiring = wiring;
         this.topics = wiring.topics();
         this.without = Set.copyOf(without);
@@ -69,7 +69,7 @@ public final class Growth implements AutoCloseable {
     public Set<String> edges() {
         edges.readToEnd();
         Set<String> names = new TreeSet<>();
-        edges.register().leases().keySet().forEach(edge -> names.add(edge.value()));
+        edges.registry().leases().keySet().forEach(edge -> names.add(edge.value()));
         return names;
     }
 
@@ -118,7 +118,7 @@ public final class Growth implements AutoCloseable {
                     + " --partitions " + next.partitions());
         }
         if (now.next().isPresent()) {
-            GenerationsTopic.write(wiring.kafka(), topics, now.takenBack());
+            GenerationsTopic.write(wiring.kafka(), topics, now.aborted());
             progress.accept("took " + now.next().get() + " back");
         }
         // a growth that was killed may have made the topics of a generation that the record does not know of
@@ -191,7 +191,7 @@ public final class Growth implements AutoCloseable {
             String group = wiring.router().at(now.current()).group();
             await("what is in " + old.publications() + " to be routed", () -> admin.behind(group, ends) == 0);
         }
-        Generations grown = now.grown();
+        Generations grown = now.completed();
         GenerationsTopic.write(wiring.kafka(), topics, grown);
         progress.accept("all of " + now.current() + " is routed: " + next + " takes over");
         return grown;
@@ -259,7 +259,7 @@ public final class Growth implements AutoCloseable {
     private Set<String> waitingFor(Predicate<Lease> isDone) {
         Set<String> waiting = new TreeSet<>();
         edges.readToEnd();
-        edges.register().leases().forEach((edge, lease) -> {
+        edges.registry().leases().forEach((edge, lease) -> {
             if (!isDone.test(lease) && !without.contains(edge.value())) {
                 waiting.add(edge + " on " + lease.host());
             }

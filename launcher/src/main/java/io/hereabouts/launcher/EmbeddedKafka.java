@@ -1,4 +1,4 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher;
 
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.PartitionReader;
+import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.Map;
@@ -14,7 +14,7 @@ public final class WrittenIds {
 
     public static Map<Integer, Integer> in(KafkaConnection kafka, String topic) {
         Map<Integer, Integer> ids = new TreeMap<>();
-        PartitionReader.readAll(kafka, topic, record -> ids.merge(id(record.value()), 1, Integer::sum));
+        TopicReader.readAll(kafka, topic, record -> ids.merge(id(record.value()), 1, Integer::sum));
         return ids;
     }
 

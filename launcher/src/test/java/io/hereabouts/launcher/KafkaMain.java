@@ -1,4 +1,4 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher;
 
 import io.hereabouts.testkit.process.ParentProcess;
 import java.nio.file.Path;

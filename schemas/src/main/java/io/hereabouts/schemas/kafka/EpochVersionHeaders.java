@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The stamp of a tombstone in {@code filters}: owner epoch and version, which a value has as fields and a tombstone has
  * as headers of 8 bytes big endian, so that removal is ordered like replacement. No state.
  */
-public final class Stamps {
+public final class EpochVersionHeaders {
 
     /** Header of the owner epoch. */
     public static final String EPOCH = "epoch";
@@ -20,7 +20,7 @@ public final class Stamps {
     /** Header of the version. */
     public static final String VERSION = "version";
 
-    private Stamps() {}
+    private EpochVersionHeaders() {}
 
     /** The headers of a tombstone. */
     public static List<Header> headers(long epoch, long version) {

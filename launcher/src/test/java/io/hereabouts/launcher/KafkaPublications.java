@@ -1,4 +1,4 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher;
 
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.KafkaConnection;

@@ -1,8 +1,9 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher.expansion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.launcher.EmbeddedKafka;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;

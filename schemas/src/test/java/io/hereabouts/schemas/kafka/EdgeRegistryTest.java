@@ -6,8 +6,8 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.avro.Owner;
-import io.hereabouts.schemas.kafka.EdgeRegister.Lease;
-import io.hereabouts.schemas.kafka.EdgeRegister.Removal;
+import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
+import io.hereabouts.schemas.kafka.EdgeRegistry.Removal;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,12 +15,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class EdgeRegisterTest {
+class EdgeRegistryTest {
 
     private static final EdgeId EDGE = EdgeId.of("x");
     private static final EdgeId OTHER = EdgeId.of("x.other");
 
-    private final EdgeRegister register = new EdgeRegister();
+    private final EdgeRegistry register = new EdgeRegistry();
     private long offset;
 
     @Test
@@ -30,7 +30,7 @@ class EdgeRegisterTest {
         heartbeat(OTHER, "one", 130);
 
         assertThat(register.lease(EDGE)).isEqualTo(new Lease("two", "host-two", 2, 3, 1, 120));
-        assertThat(read(150, Keys.lease(EDGE), null)).contains(new EdgeNews(EDGE, EdgeNews.Kind.LEASE_GONE));
+        assertThat(read(150, Keys.lease(EDGE), null)).contains(new EdgeEvent(EDGE, EdgeEvent.Kind.LEASE_DELETED));
         assertThat(register.lease(EDGE)).isNull();
         assertThat(register.lease(OTHER)).isEqualTo(new Lease("one", "host-one", 2, 3, 2, 130));
         assertThat(register.end()).isEqualTo(4);
@@ -42,17 +42,17 @@ class EdgeRegisterTest {
         heartbeat(EDGE, "one", 1_000);
         heartbeat(OTHER, "one", 5_050);
 
-        assertThat(register.silentFor(Duration.ofMillis(4_051))).isEmpty();
-        assertThat(register.silentFor(Duration.ofMillis(4_050))).containsExactly(EDGE);
+        assertThat(register.expired(Duration.ofMillis(4_051))).isEmpty();
+        assertThat(register.expired(Duration.ofMillis(4_050))).containsExactly(EDGE);
         read(9_100, Keys.probe(), null);
-        assertThat(register.silentFor(Duration.ofMillis(4_050))).containsExactlyInAnyOrder(EDGE, OTHER);
+        assertThat(register.expired(Duration.ofMillis(4_050))).containsExactlyInAnyOrder(EDGE, OTHER);
         heartbeat(EDGE, "one", 9_500);
-        assertThat(register.silentFor(Duration.ofMillis(4_050))).containsExactly(OTHER);
+        assertThat(register.expired(Duration.ofMillis(4_050))).containsExactly(OTHER);
     }
 
     @Test
     void shouldKnowWhichRemovalsAreUnderWay() {
-        assertThat(remove(EDGE, "WITHDRAWING")).contains(new EdgeNews(EDGE, EdgeNews.Kind.REMOVAL));
+        assertThat(remove(EDGE, "WITHDRAWING")).contains(new EdgeEvent(EDGE, EdgeEvent.Kind.REMOVAL));
         assertThat(register.removal(EDGE)).isEqualTo(new Removal(RemovalPhase.WITHDRAWING, "h", 0, 7));
         remove(EDGE, "DELETING");
         assertThat(register.removals()).containsExactly(EDGE);
@@ -64,7 +64,7 @@ class EdgeRegisterTest {
 
     @Test
     void shouldTellQuestionsFromHeartbeatsAndSkipWhatIsNeither() {
-        assertThat(read(1, Keys.leaseQuestion(OTHER), null)).contains(new EdgeNews(OTHER, EdgeNews.Kind.QUESTION));
+        assertThat(read(1, Keys.leasePing(OTHER), null)).contains(new EdgeEvent(OTHER, EdgeEvent.Kind.PING));
         assertThat(read(1, Keys.probe(), null)).isEmpty();
         assertThat(read(1, Keys.lease(EDGE), new byte[] {1, 2})).isEmpty();
         assertThat(read(1, Keys.lease(EDGE), Framing.encode(new Owner("o")))).isEmpty();
@@ -75,7 +75,7 @@ class EdgeRegisterTest {
         assertThat(register.removals()).isEmpty();
     }
 
-    private Optional<EdgeNews> remove(EdgeId edge, String phase) {
+    private Optional<EdgeEvent> remove(EdgeId edge, String phase) {
         return read(7, Keys.edgeRemoval(edge), Framing.encode(new EdgeRemoval(phase, "h")));
     }
 
@@ -84,10 +84,10 @@ class EdgeRegisterTest {
                         at,
                         Keys.lease(edge),
                         Framing.encode(new EdgeLease("host-" + run, "d", 2, 4_102_444_800_000L, 3, run))))
-                .contains(new EdgeNews(edge, EdgeNews.Kind.HEARTBEAT));
+                .contains(new EdgeEvent(edge, EdgeEvent.Kind.HEARTBEAT));
     }
 
-    private Optional<EdgeNews> read(long at, byte[] key, byte @Nullable [] value) {
+    private Optional<EdgeEvent> read(long at, byte[] key, byte @Nullable [] value) {
         return register.read(offset++, at, key, value);
     }
 }

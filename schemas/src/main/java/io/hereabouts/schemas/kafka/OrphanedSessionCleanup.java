@@ -9,10 +9,8 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.record.WillBytes;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,14 +20,10 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,27 +34,22 @@ import org.slf4j.LoggerFactory;
  * its publication; if the process is killed in between, the will is published once more, under the same
  * {@code publication-id}. For one thread.
  */
-public final class LeftBehind {
+public final class OrphanedSessionCleanup {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LeftBehind.class);
-    private static final Duration POLL = Duration.ofMillis(500);
-    private static final Duration SILENCE = Duration.ofSeconds(30);
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanedSessionCleanup.class);
 
     private final KafkaConnection kafka;
-    private final String clientId;
+
     private final TopicCatalogue topics;
     private final KafkaProducer<byte[], byte[]> producer;
     private final InstantSource clock;
 
     /** @param topics at the generation that publications go to */
-    public LeftBehind(
-            KafkaConnection kafka,
-            String clientId,
-            TopicCatalogue topics,
-            KafkaProducer<byte[], byte[]> producer,
-            InstantSource clock) {
+    public OrphanedSessionCleanup(
+            KafkaConnection kafka, TopicCatalogue topics, KafkaProducer<byte[], byte[]> producer, InstantSource clock) {
+
         this.kafka = kafka;
-        this.clientId = clientId;
+
         this.topics = topics;
         this.producer = producer;
         this.clock = clock;
@@ -72,7 +61,7 @@ public final class LeftBehind {
      * @return how many wills
      * @throws KafkaException if Kafka does not answer, or does not take it
      */
-    public int settle(EdgeId edge) throws InterruptedException {
+    public int cleanUp(EdgeId edge) throws InterruptedException {
         int published = publishWills(edge);
         withdrawClaims(edge);
         return published;
@@ -85,10 +74,10 @@ public final class LeftBehind {
      * @throws KafkaException if Kafka does not answer, or does not take it
      */
     public int publishWills(EdgeId edge) throws InterruptedException {
-        byte[] own = (edge.value() + "\0").getBytes(StandardCharsets.UTF_8);
+        String prefix = edge.value() + "\0";
         Map<String, byte[]> wills = new LinkedHashMap<>();
         read(topics.wills(), (key, value) -> {
-            if (value == null || !startsWith(key, own)) {
+            if (value == null || !text(key).startsWith(prefix)) {
                 wills.remove(text(key));
             } else {
                 wills.put(text(key), value);
@@ -220,25 +209,7 @@ public final class LeftBehind {
     }
 
     private void read(String topic, BiConsumer<byte[], byte @Nullable []> each) {
-        Map<String, Object> settings = kafka.consumer(clientId);
-        // closing a consumer waits for the fetch that is under way, so that must be short
-        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings)) {
-            TopicPartition partition = new TopicPartition(topic, 0);
-            consumer.assign(List.of(partition));
-            consumer.seekToBeginning(List.of(partition));
-            long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
-            long readAt = System.nanoTime();
-            while (consumer.position(partition) < end) {
-                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-                    readAt = System.nanoTime();
-                    each.accept(record.key(), record.value());
-                }
-                if (System.nanoTime() - readAt > SILENCE.toNanos()) {
-                    throw new KafkaException(topic + " cannot be read to its end");
-                }
-            }
-        }
+        TopicReader.readAll(kafka, topic, record -> each.accept(record.key(), record.value()));
     }
 
     private static List<ProducerRecord<byte[], byte[]>> removals(String topic, Set<String> keys) {
@@ -266,9 +237,5 @@ public final class LeftBehind {
 
     private static String text(byte[] key) {
         return new String(key, StandardCharsets.UTF_8);
-    }
-
-    private static boolean startsWith(byte[] key, byte[] start) {
-        return key.length > start.length && Arrays.equals(key, 0, start.length, start, 0, start.length);
     }
 }

@@ -1,4 +1,4 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher.expansion;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;

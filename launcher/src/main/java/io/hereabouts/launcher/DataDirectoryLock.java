@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** Reserves the folder of a stack's data for one stack at a time: two would spoil each other's Kafka. */
-final class DataFolder implements AutoCloseable {
+final class DataDirectoryLock implements AutoCloseable {
 
     private final FileChannel channel;
 
-    private DataFolder(FileChannel channel) {
+    private DataDirectoryLock(FileChannel channel) {
         this.channel = channel;
     }
 
@@ -23,10 +23,10 @@ final class DataFolder implements AutoCloseable {
      *
      * @throws IOException if another stack has it, or it cannot be made or written to; the message names the setting
      */
-    static DataFolder take(Path folder) throws IOException {
+    static DataDirectoryLock acquire(Path folder) throws IOException {
         FileChannel channel = open(folder);
         if (!isTaken(channel)) {
-            return new DataFolder(channel);
+            return new DataDirectoryLock(channel);
         }
         channel.close();
         throw new IOException(folder.toAbsolutePath()

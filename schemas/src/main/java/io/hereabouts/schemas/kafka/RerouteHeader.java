@@ -8,24 +8,24 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 
 /**
- * The header of a publication that an edge hands on: it was routed there for a member of a group, but the edge has no
- * such member, or none that is connected. A record of {@code publications} with this header goes to another member of
- * that group and to nobody else. The delivery that the router makes of it has the header, too.
+ * The header of a rerouted publication: it was routed to an edge for a shared subscription, but no member of the group
+ * is connected there. A record of {@code publications} with this header goes to another member of that group and to
+ * nobody else. The delivery that the router makes of it has the header, too.
  *
- * @param tried the group's interest of the edge that hands on
- * @param times how often it was handed on, this time included, 1 to 127
+ * @param origin the group's interest of the edge that reroutes
+ * @param hops how often it was rerouted, this time included, 1 to 127
  */
-public record HandedOn(Interest tried, int times) {
+public record RerouteHeader(Interest origin, int hops) {
 
     /** Name of the header. */
-    public static final String HEADER = "handed-on";
+    public static final String HEADER = "rerouted";
 
-    /** How often a publication is handed on at most; the edge that gets it then cannot hand it on again. */
-    public static final int MOST = 16;
+    /** How often a publication is rerouted at most. */
+    public static final int MAX_HOPS = 16;
 
-    public HandedOn {
-        if (!tried.isShared() || times < 1 || times > Byte.MAX_VALUE) {
-            throw new IllegalArgumentException("handed on " + times + " times: " + tried);
+    public RerouteHeader {
+        if (!origin.isShared() || hops < 1 || hops > Byte.MAX_VALUE) {
+            throw new IllegalArgumentException("Invalid reroute header: " + hops + " hops from " + origin);
         }
     }
 
@@ -34,8 +34,8 @@ public record HandedOn(Interest tried, int times) {
         return headers.lastHeader(HEADER) != null;
     }
 
-    /** How often the record was handed on; 0 without the header. */
-    public static int timesIn(Headers headers) {
+    /** How often the record was rerouted; 0 without the header. */
+    public static int hopsIn(Headers headers) {
         Header header = headers.lastHeader(HEADER);
         return header == null || header.value() == null || header.value().length == 0 ? 0 : header.value()[0];
     }
@@ -46,7 +46,7 @@ public record HandedOn(Interest tried, int times) {
      * @return empty if there is none
      * @throws UndecodableException if it is not one that {@link #bytes} makes
      */
-    public static Optional<HandedOn> in(Headers headers) throws UndecodableException {
+    public static Optional<RerouteHeader> of(Headers headers) throws UndecodableException {
         Header header = headers.lastHeader(HEADER);
         if (header == null) {
             return Optional.empty();
@@ -56,17 +56,18 @@ public record HandedOn(Interest tried, int times) {
             throw new UndecodableException("header " + HEADER + " has no value");
         }
         try {
-            return Optional.of(new HandedOn(Keys.parseInterest(Arrays.copyOfRange(value, 1, value.length)), value[0]));
+            return Optional.of(
+                    new RerouteHeader(Keys.parseInterest(Arrays.copyOfRange(value, 1, value.length)), value[0]));
         } catch (IllegalArgumentException e) {
             throw new UndecodableException("header " + HEADER + ": " + e.getMessage());
         }
     }
 
-    /** The header's value: how often, 1 byte; then the interest as its key in {@code interests}. */
+    /** The header's value: hops, 1 byte; then the interest as its key in {@code interests}. */
     public byte[] bytes() {
-        byte[] key = Keys.interest(tried);
+        byte[] key = Keys.interest(origin);
         byte[] bytes = new byte[1 + key.length];
-        bytes[0] = (byte) times;
+        bytes[0] = (byte) hops;
         System.arraycopy(key, 0, bytes, 1, key.length);
         return bytes;
     }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class DataFolderTest {
+class DataDirectoryLockTest {
 
     @TempDir
     Path folder;
@@ -17,14 +17,14 @@ class DataFolderTest {
     @Test
     void shouldBelongToOneStackAtATime() throws Exception {
         Path data = folder.resolve("a/b");
-        try (DataFolder first = DataFolder.take(data)) {
+        try (DataDirectoryLock first = DataDirectoryLock.acquire(data)) {
             assertThat(first).isNotNull();
-            assertThatThrownBy(() -> DataFolder.take(data))
+            assertThatThrownBy(() -> DataDirectoryLock.acquire(data))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(data.toString())
                     .hasMessageContaining("set 'data' to another folder");
         }
-        try (DataFolder second = DataFolder.take(data)) {
+        try (DataDirectoryLock second = DataDirectoryLock.acquire(data)) {
             assertThat(second).isNotNull();
         }
     }
@@ -32,7 +32,7 @@ class DataFolderTest {
     @Test
     void shouldSayWhichSettingNamesAFolderThatCannotBe() throws Exception {
         Path file = Files.createFile(folder.resolve("file"));
-        assertThatThrownBy(() -> DataFolder.take(file))
+        assertThatThrownBy(() -> DataDirectoryLock.acquire(file))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(file + " cannot be the data folder: ")
                 .hasMessageContaining("set 'data' to another folder");

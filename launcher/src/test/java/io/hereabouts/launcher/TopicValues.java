@@ -1,7 +1,7 @@
-package io.hereabouts.launcher.kafka;
+package io.hereabouts.launcher;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.PartitionReader;
+import io.hereabouts.schemas.kafka.TopicReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ public final class TopicValues {
     /** For each key, whether its records have a value, in their order; probes are left out. */
     public static Map<String, List<Boolean>> of(KafkaConnection kafka, String topic) {
         Map<String, List<Boolean>> values = new TreeMap<>();
-        PartitionReader.readAll(kafka, topic, record -> values.computeIfAbsent(
+        TopicReader.readAll(kafka, topic, record -> values.computeIfAbsent(
                         new String(record.key(), StandardCharsets.UTF_8), key -> new ArrayList<>())
                 .add(record.value() != null));
         return values;

@@ -1,0 +1,50 @@
+package io.hereabouts.launcher;
+
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.schemas.avro.Entity;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.record.EntityRecords;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Finds an entity of the world in memory without reading all of it. No state. */
+public final class LatestEntity {
+
+    private static final int WINDOW = 100;
+
+    private LatestEntity() {}
+
+    /**
+     * One of the entities that were written last and have not been removed since; empty if there is none among them.
+     */
+    public static Optional<PhysicalEntity> find(KafkaConnection kafka, TopicCatalogue topics) {
+        Map<String, Optional<PhysicalEntity>> latest = new HashMap<>();
+        try (TopicReader reader = TopicReader.open(kafka.committedConsumer("hereabouts-latest-entity"))) {
+            reader.assign(topics.entities());
+            reader.endOffsets().forEach((partition, end) -> reader.consumer()
+                    .seek(partition, Math.max(reader.consumer().position(partition), end - WINDOW)));
+            reader.readToEnd(record -> {
+                String id = new String(record.key(), StandardCharsets.UTF_8);
+                latest.put(id, entity(id, record.value()));
+            });
+        }
+        return latest.values().stream().flatMap(Optional::stream).findFirst();
+    }
+
+    private static Optional<PhysicalEntity> entity(String id, byte @Nullable [] value) {
+        try {
+            return value == null
+                    ? Optional.empty()
+                    : Optional.of(EntityRecords.fromRecord(id, Framing.decode(value, Entity.class)));
+        } catch (UndecodableException e) {
+            return Optional.empty();
+        }
+    }
+}
