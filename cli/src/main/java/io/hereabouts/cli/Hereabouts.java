@@ -14,15 +14,14 @@ import io.hereabouts.cli.run.DemoCommand;
 import io.hereabouts.cli.run.UpCommand;
 import io.hereabouts.cli.world.ResolveCommand;
 import io.hereabouts.cli.world.WorldCommand;
+import io.hereabouts.perf.PerfCommand;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code hereabouts} command. Exit code 0: done; 1: it did not work out; 2: wrong use or wrong input, one line says why. */
 @Command(
@@ -48,18 +47,10 @@ import picocli.CommandLine.Spec;
             ReplayCommand.class,
             PerfCommand.class,
         })
-public final class Hereabouts implements Runnable {
+public final class Hereabouts {
 
     /** The exit code of wrong use and wrong input. */
     static final int USAGE = 2;
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
-    }
 
     public static void main(String[] args) {
         // in UTF-8 without a locale, too, as scheduled jobs run: '?' would stand for what ASCII does not have

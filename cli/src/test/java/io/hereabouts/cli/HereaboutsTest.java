@@ -35,7 +35,7 @@ class HereaboutsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|a command is missing",
+                "''|Missing required subcommand",
                 "nonsense|nonsense",
                 "sub|--topic",
                 "sub -t a/#/b|'#' at index 2",
@@ -82,30 +82,30 @@ class HereaboutsTest {
                 "explain --client c --entity e --topic a/#|topic",
                 "explain --client c --entity e --edge-http nowhere|--edge-http is 'nowhere', expected HOST:PORT",
                 "doctor -p 99999|-p is 99999, expected 1 to 65535",
-                "topics|a command is missing",
+                "topics|Missing required subcommand",
                 "topics check --set topics.partitions=0|topics.partitions is 0",
                 "topics check --set topics.partitions=many --set mqtt.prot=1|topics.partitions is 'many': ",
                 "topics check --config no-such-file|no-such-file: cannot be read",
-                "perf|a command is missing",
-                "perf route --records 1 --rounds 0|--records is 1, expected 100 to 100000000; --rounds is 0",
-                "perf e2e --qos 2|--qos is 2, expected 0 to 1",
-                "perf e2e --kafka 127.0.0.1:1|--kafka and --mqtt belong together",
-                "perf e2e --plain nowhere|'nowhere' is no address such as localhost:1883",
-                "perf subscribe --entities 0|--entities is 0, expected 1 to 1000",
-                "perf resolve --entities 999,10000 --queries 0|--queries is 0, expected 1 to 10000; --entities is 999,",
-                "perf resolve --entities many|--entities",
-                "perf resolve --postgis mysql://h/d?password=x|--postgis is 'mysql://h/d', expected jdbc:postgresql://",
-                "perf resolve --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected"
+                "perf|Missing required subcommand",
+                "perf route throughput --records 1 --rounds 0|--records is 1, expected 100 to 100000000; --rounds is 0",
+                "perf e2e publish --qos 2|--qos is 2, expected 0 to 1",
+                "perf e2e publish --kafka 127.0.0.1:1|--kafka and --mqtt belong together",
+                "perf e2e publish --plain nowhere|'nowhere' is no address such as localhost:1883",
+                "perf e2e subscribe --entities 0|--entities is 0, expected 1 to 1000",
+                "perf world resolve --entities 999,10000 --queries 0|expected 1000 to 2000000; --queries is 0",
+                "perf world resolve --entities many|--entities",
+                "perf world resolve --postgis mysql://h/d?password=x|--postgis is 'mysql://h/d', expected jdbc:postgresql://",
+                "perf world resolve --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected"
                         + " jdbc:postgresql://",
-                "perf resolve --data no-such-folder|--data no-such-folder: no folder",
-                "perf mapping --entities 0 --neighborhoods 0|--entities is 0, expected 1 to 100000; --neighborhoods is"
+                "perf world resolve --data no-such-folder|--data no-such-folder: no such directory",
+                "perf papers mapping --entities 0 --neighborhoods 0|--entities is 0, expected 1 to 100000; --neighborhoods is"
                         + " 0",
-                "perf mapping --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected"
+                "perf papers mapping --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected"
                         + " jdbc:postgresql://",
-                "perf index --pairs 1 --fan-outs 0|--pairs is 1, expected 1000 to 100000000; --fan-outs is 0",
-                "perf paper nothing|experiment 'nothing', expected one of rate, subscriptions, size, add-size",
-                "perf paper --rounds 1 --most 1|--rounds is 1, expected 2 to 100; --most is 1, expected 100 to 1000000",
-                "perf real --data no-such-folder|--data no-such-folder: no folder",
+                "perf route index --pairs 1 --fan-outs 0|--pairs is 1, expected 1000 to 100000000; --fan-outs is 0",
+                "perf papers synthetic nothing|experiment 'nothing', expected one of rate, subscriptions, size, add-size",
+                "perf papers synthetic --rounds 1 --most 1|--rounds is 1, expected 2 to 100; --most is 1, expected 100 to 1000000",
+                "perf papers berlin --data no-such-folder|--data no-such-folder: no such directory",
                 "perf smoke --against no-such-file|no-such-file: cannot be read",
                 "perf compare no-such-file|Missing required parameter: 'AFTER'",
                 "perf compare no-such-file no-such-file|no-such-file: cannot be read",
@@ -128,9 +128,10 @@ class HereaboutsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resolve", "mapping"})
+    @ValueSource(strings = {"world resolve", "papers mapping"})
     void shouldSayThatThereIsNoDatabaseServerWithoutShowingAPassword(String command) {
-        assertThat(run("perf", command, "--postgis", "jdbc:postgresql://127.0.0.1:1/d?user=u&password=secret"))
+        assertThat(run(("perf " + command + " --postgis jdbc:postgresql://127.0.0.1:1/d?user=u&password=secret")
+                        .split(" ", -1)))
                 .isEqualTo(1);
         assertThat(err.toString().lines()).last().asString().contains("cannot make a database on 127.0.0.1:1");
         assertThat(err.toString()).doesNotContain("secret");

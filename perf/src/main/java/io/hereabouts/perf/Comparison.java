@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Two results of one scenario, an earlier one and a later one. Worse is: a figure with a target that grew beyond the
  * tolerance or is gone, and books that do not balance. Immutable.
  */
-public final class Comparison {
+final class Comparison {
+
+    static final double DEFAULT_TOLERANCE = 1.3;
 
     private final Result before;
     private final Result after;
@@ -32,7 +34,7 @@ public final class Comparison {
      * @param tolerance how many times the earlier value a figure with a target may be, at least 1
      * @throws IllegalArgumentException if the results are of different scenarios
      */
-    public static Comparison of(Result before, Result after, double tolerance) {
+    static Comparison of(Result before, Result after, double tolerance) {
         String a = before.scenario().name();
         String b = after.scenario().name();
         if (!a.equals(b)) {
@@ -45,7 +47,7 @@ public final class Comparison {
     }
 
     /** What became worse, a line each. */
-    public List<String> worse() {
+    List<String> worse() {
         List<String> worse = new ArrayList<>();
         if (!after.invariantsHold()) {
             worse.add("the books do not balance");
@@ -70,11 +72,11 @@ public final class Comparison {
 
     /** A multiple of what was nothing or less, as a difference can be, means nothing: then its target decides. */
     private double tolerated(Target then) {
-        return then.measured() > 0 ? then.measured() * tolerance : Math.max(then.measured(), then.limit());
+        return then.measured() > 0 ? then.measured() * tolerance : Objects.requireNonNullElse(then.limit(), 0.0);
     }
 
     /** A line for each figure, where the runs differ, and what became worse. */
-    public String text() {
+    String text() {
         StringBuilder text = new StringBuilder();
         differences().forEach(line -> Report.line(text, "%s", line));
         Map<String, Measurement> now = new LinkedHashMap<>();
@@ -111,7 +113,7 @@ public final class Comparison {
     }
 
     /** Where scenario and environment differ, a line each: then ratios compare these, too. */
-    public List<String> differences() {
+    List<String> differences() {
         List<String> differences = new ArrayList<>();
         Environment a = before.environment();
         Environment b = after.environment();

@@ -4,38 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.perf.harness.Invariant;
-import io.hereabouts.perf.harness.PostgisServer;
+import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
-import io.hereabouts.perf.papers.BerlinBenchmark;
-import io.hereabouts.perf.papers.MappingBenchmark;
-import io.hereabouts.perf.papers.MappingParameters;
-import io.hereabouts.perf.papers.PaperExperiment;
-import io.hereabouts.perf.papers.PaperParameters;
-import io.hereabouts.perf.papers.RealParameters;
-import io.hereabouts.perf.papers.SyntheticBenchmark;
-import io.hereabouts.perf.world.ResolveBenchmark;
-import io.hereabouts.perf.world.ResolveParameters;
 import io.hereabouts.testkit.city.RealCity;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** As the other benchmark tests, of the measurements that ask a database. */
 class DatabaseBenchmarksIT {
 
-    private static final int SEED = 17;
-
     @Test
     void shouldResolveAlikeInMemoryInPostgisAndBySql() throws Exception {
-        PostgisServer server = PostgisServer.of(null);
 
-        Result result = ResolveBenchmark.run(
-                new ResolveParameters(SEED, List.of(2_000), 0, 2, 8, null), server, System.out::println);
+        Result result = Benchmarks.run("world resolve --entities 2000 --warm-up 0 --rounds 2 --queries 8");
 
-        Balance.assertBalanced(result);
+        Benchmarks.assertValid(result);
         // six small cases of eight questions, seven large ones of two; two rounds, and a warm-up of four turns
         assertThat(result.invariants())
                 .contains(new Invariant("2,000: answers of PostGIS as in memory", 2 * 62 + 4 * 13, 2 * 62 + 4 * 13))
@@ -47,17 +33,14 @@ class DatabaseBenchmarksIT {
     /** The shapes themselves need more time than a test has: {@code perf paper} exits 1 if they are others. */
     @Test
     void shouldRepeatTheExperimentsOfThePaper() throws Exception {
-        Result result = SyntheticBenchmark.run(
-                new PaperParameters(SEED, List.of(PaperExperiment.values()), 2, 20, 100, 2_000),
-                PostgisServer.of(null),
-                System.out::println);
+        Result result = Benchmarks.run("papers synthetic --rounds 2 --millis 20 --most 100 --entities 2000");
 
-        Balance.assertBalanced(result);
+        Benchmarks.assertValid(result);
         assertThat(result.invariants())
                 .contains(new Invariant("size, 100 entities of a filter: right answers", 100, 100));
         assertThat(result.targets()).hasSize(7 * 3);
         assertThat(result.targets())
-                .filteredOn(target -> target.unit().equals("places"))
+                .filteredOn(target -> target.unit().equals("points"))
                 // both worlds resolve by the same search: their gap is too small for rounds of milliseconds
                 .filteredOn(target -> !target.of().matches("(stages|scope):.*"))
                 .hasSize(5)
@@ -72,11 +55,8 @@ class DatabaseBenchmarksIT {
             return;
         }
 
-        Result result = BerlinBenchmark.run(
-                new RealParameters(SEED, data.get(), 40, 100, 5_000, 2),
-                PostgisServer.of(null),
-                Optional.empty(),
-                System.out::println);
+        Result result = Benchmarks.run(
+                "papers berlin --neighborhoods 40 --publishers 100 --rate 5000 --seconds 2", "--data=" + data.get());
 
         assertThat(result.invariants())
                 .allSatisfy(invariant ->
@@ -96,18 +76,20 @@ class DatabaseBenchmarksIT {
         String url = database.url() + "?user=" + database.user() + "&password=" + database.password();
         String databases = "SELECT datname FROM pg_database WHERE datname LIKE 'hereabouts_perf_%'";
 
-        MappingBenchmark.run(new MappingParameters(SEED, 10, 1, List.of(1), List.of()), PostgisServer.of(url), line -> {
+        Progress whileItRuns = line -> {
             // and it is not the one that it was shown
             assertThat(database.sql(databases)).isNotBlank();
             assertThat(database.sql("SELECT count(*) FROM pg_tables WHERE tablename = 'pair'")
                             .strip())
                     .isEqualTo("0");
-        });
+        };
+        Benchmarks.run(
+                whileItRuns, "papers mapping --lookups 10 --rounds 1 --entities 1 --neighborhoods 1", "--postgis", url);
         assertThat(database.sql(databases)).isBlank();
 
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> ResolveBenchmark.run(
-                        new ResolveParameters(SEED, List.of(2_000), 0, 1, 1, null), PostgisServer.of(url), line -> {}))
+        assertThatThrownBy(() -> Benchmarks.run(
+                        "world resolve --entities 2000 --warm-up 0 --rounds 1 --queries 1", "--postgis", url))
                 .isInstanceOf(InterruptedException.class);
         assertThat(database.sql(databases)).isBlank();
     }

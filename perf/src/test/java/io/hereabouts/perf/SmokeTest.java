@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class SmokeTest {
 
-    private static final Smoke.Ratio RATIO = new Smoke.Ratio("a ÷ b", "a", "b", 10);
+    private static final Smoke.Ratio RATIO = new Smoke.Ratio("a ÷ b", "a", "b");
 
     /** Runs that come out so, one after the other: a's rounds, while b's are 2 and 1. */
     private static Smoke.Part part(Double[]... runs) {
@@ -35,19 +35,21 @@ class SmokeTest {
     private static Result before(double ratio) {
         Measurement figure = new Measurement("a ÷ b", "×", List.of(ratio));
         return Result.of(new Scenario("smoke", 1, Map.of()))
-                .target(Target.atMost(10, figure))
+                .target(Target.tracked(figure))
                 .build();
     }
 
     private static Result run(Result before, Smoke.Part part) throws Exception {
-        return Smoke.run(List.of(part), before, 1.3, 3, line -> {});
+        Result.Builder result = Result.of(before.scenario());
+        Smoke.run(List.of(part), before, 1.3, line -> {}, result);
+        return result.build();
     }
 
     @Test
     void shouldDivideTheBestRoundByTheBestRound() throws Exception {
         Result result = run(before(3), part(new Double[] {9.0, 3.0}));
 
-        assertThat(result.targets()).containsExactly(new Target("a ÷ b", "×", 10, 3));
+        assertThat(result.targets()).containsExactly(new Target("a ÷ b", "×", null, 3));
         assertThat(result.invariants()).containsExactly(new Invariant("part, all", 3, 3));
         assertThat(Comparison.of(before(3), result, 1.3).worse()).isEmpty();
     }
@@ -56,7 +58,7 @@ class SmokeTest {
     void shouldRunAgainWhatIsWorseAndTakeTheBest() throws Exception {
         Result result = run(before(2), part(new Double[] {4.0}, new Double[] {2.5}));
 
-        assertThat(result.targets()).containsExactly(new Target("a ÷ b", "×", 10, 2.5));
+        assertThat(result.targets()).containsExactly(new Target("a ÷ b", "×", null, 2.5));
         assertThat(result.invariants()).extracting(Invariant::of).containsExactly("part, all", "part 2, all");
     }
 
@@ -84,7 +86,7 @@ class SmokeTest {
 
     @Test
     void shouldNameAFigureThatIsNotThere() {
-        Smoke.Part part = new Smoke.Part("part", () -> before(1), List.of(new Smoke.Ratio("x", "nothing", "", 1)));
+        Smoke.Part part = new Smoke.Part("part", () -> before(1), List.of(new Smoke.Ratio("x", "nothing", "")));
 
         assertThatThrownBy(() -> run(before(1), part)).hasMessageContaining("no figure 'nothing'");
     }

@@ -16,7 +16,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code topics}: what Kafka topics there should be. */
@@ -26,15 +25,7 @@ import picocli.CommandLine.Spec;
         description = "Creates and checks the Kafka topics, and lets them grow.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {TopicsCommand.Init.class, TopicsCommand.Check.class, TopicsExpandCommand.class})
-public final class TopicsCommand implements Runnable {
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
-    }
+public final class TopicsCommand {
 
     @Command(
             name = "init",

@@ -1,9 +1,6 @@
 package io.hereabouts.cli.world;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code world}: the physical entities. */
 @Command(
@@ -20,13 +17,4 @@ import picocli.CommandLine.Spec;
             WorldValidateCommand.class,
             WorldExportCommand.class,
         })
-public final class WorldCommand implements Runnable {
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
-    }
-}
+public final class WorldCommand {}

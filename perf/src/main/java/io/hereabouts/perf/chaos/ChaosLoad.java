@@ -102,11 +102,9 @@ final class ChaosLoad implements AutoCloseable {
     }
 
     private void subscribe(Subscribed s, String descriptor) throws MeasurementException, InterruptedException {
-        MqttClient.Answer answer = clients.get(CityClients.number(s.client()))
-                .subscribe(s.topicFilter(), s.qos(), descriptor.isEmpty() ? null : descriptor, s.neighborhoodId());
-        if (answer.refused()) {
-            throw new MeasurementException("SUBSCRIBE was refused: " + answer.refusal());
-        }
+        clients.get(CityClients.number(s.client()))
+                .subscribeOrFail(
+                        s.topicFilter(), s.qos(), descriptor.isEmpty() ? null : descriptor, s.neighborhoodId());
     }
 
     private static NeighborhoodDescriptor parsed(String descriptor) {

@@ -41,6 +41,9 @@ import org.slf4j.LoggerFactory;
  */
 final class ChaosStack implements AutoCloseable {
 
+    static final int EDGES = 2;
+    static final int ROUTERS = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(ChaosStack.class);
     private static final String LOOPBACK = "127.0.0.1";
 
@@ -55,11 +58,11 @@ final class ChaosStack implements AutoCloseable {
     private ChaosStack() {}
 
     /** Starts all of it, with the city as its world. */
-    static ChaosStack start(SeededCity city, LedgerParameters parameters, Progress progress)
+    static ChaosStack start(SeededCity city, boolean withPostgis, Progress progress)
             throws MeasurementException, InterruptedException {
         ChaosStack stack = new ChaosStack();
         try {
-            stack.startAll(city, parameters, progress);
+            stack.startAll(city, withPostgis, progress);
             return stack;
         } catch (IOException | InvalidSettingsException | ExecutionException | WorldUnavailableException e) {
             stack.close();
@@ -74,7 +77,7 @@ final class ChaosStack implements AutoCloseable {
         }
     }
 
-    private void startAll(SeededCity city, LedgerParameters parameters, Progress progress)
+    private void startAll(SeededCity city, boolean withPostgis, Progress progress)
             throws MeasurementException, InterruptedException, IOException, InvalidSettingsException,
                     ExecutionException, WorldUnavailableException, PostgisMissingException {
         Path directory = keep(TempDirectory.create()).path();
@@ -92,7 +95,7 @@ final class ChaosStack implements AutoCloseable {
                 LOOPBACK,
                 "http.port",
                 "0"));
-        if (parameters.postgis()) {
+        if (withPostgis) {
             progress.line("starting PostGIS");
             postgis = keep(PrivateCluster.start());
             settings.put("world.kind", "postgis");
@@ -101,13 +104,12 @@ final class ChaosStack implements AutoCloseable {
             settings.put("world.postgis.password", "");
         }
         fill(settings, city);
-        progress.line("starting a resolver, " + LedgerParameters.ROUTERS + " routers and " + LedgerParameters.EDGES
-                + " edges");
+        progress.line("starting a resolver, " + ROUTERS + " routers and " + EDGES + " edges");
         part(Step.Kind.RESOLVER, 0, Kind.RESOLVER, directory, settings);
-        for (int r = 0; r < LedgerParameters.ROUTERS; r++) {
+        for (int r = 0; r < ROUTERS; r++) {
             part(Step.Kind.ROUTER, r, Kind.ROUTER, directory, settings);
         }
-        for (int e = 0; e < LedgerParameters.EDGES; e++) {
+        for (int e = 0; e < EDGES; e++) {
             int port = freePort();
             Map<String, String> own = new HashMap<>(settings);
             own.put("mqtt.port", String.valueOf(port));

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * {@code perf ledger}: a schedule of faults under a steady load, and the books of it. Each fault has a page of its own, which
  * is closed when the stack is well again and nothing is under way.
  */
-public final class ChaosTest {
+final class ChaosTest {
 
     private static final int CITY_SIZE = 10;
     private static final int QOS = 3;
@@ -68,31 +68,26 @@ public final class ChaosTest {
     /**
      * Starts a stack, lets the schedule happen, and stops it.
      *
+     * @param withPostgis whether the world is in PostGIS instead of memory
      * @throws MeasurementException if something does not start
      */
-    public static Result run(LedgerParameters parameters, Progress progress)
+    static void run(
+            List<Step> schedule, long seed, int rate, boolean withPostgis, Progress progress, Result.Builder result)
             throws MeasurementException, InterruptedException {
-        List<Step> schedule = Schedule.of(
-                parameters.seed(),
-                parameters.faults(),
-                LedgerParameters.EDGES,
-                LedgerParameters.ROUTERS,
-                Math.toIntExact(TimeUnit.MINUTES.toSeconds(parameters.minutes())));
         schedule.forEach(step -> progress.line(step.toString()));
-        Result.Builder result = Result.of(parameters.scenario());
-        SeededCity city = SeededCity.generate(parameters.seed(), CITY_SIZE);
-        try (ChaosStack stack = ChaosStack.start(city, parameters, progress)) {
-            List<MqttAddress> edges = IntStream.range(0, LedgerParameters.EDGES)
+        SeededCity city = SeededCity.generate(seed, CITY_SIZE);
+        try (ChaosStack stack = ChaosStack.start(city, withPostgis, progress)) {
+            List<MqttAddress> edges = IntStream.range(0, ChaosStack.EDGES)
                     .mapToObj(stack::address)
                     .toList();
-            try (ChaosLoad load = ChaosLoad.open(city, parameters.seed(), edges);
-                    PublishLoop publishLoop = new PublishLoop(load, parameters.rate())) {
-                return new ChaosTest(stack, load, publishLoop, result, progress).run(schedule);
+            try (ChaosLoad load = ChaosLoad.open(city, seed, edges);
+                    PublishLoop publishLoop = new PublishLoop(load, rate)) {
+                new ChaosTest(stack, load, publishLoop, result, progress).run(schedule);
             }
         }
     }
 
-    private Result run(List<Step> schedule) throws MeasurementException, InterruptedException {
+    private void run(List<Step> schedule) throws MeasurementException, InterruptedException {
         long begin = System.nanoTime();
         for (Step step : schedule) {
             run(step, begin);
@@ -101,7 +96,7 @@ public final class ChaosTest {
                 break;
             }
         }
-        return report((System.nanoTime() - begin) / 1e9);
+        report((System.nanoTime() - begin) / 1e9);
     }
 
     private void run(Step step, long begin) throws MeasurementException, InterruptedException {
@@ -153,7 +148,7 @@ public final class ChaosTest {
                 : window.inCutConnections(
                         then - TimeUnit.SECONDS.toNanos(1),
                         then + TimeUnit.SECONDS.toNanos(1),
-                        client -> ChaosLoad.isOf(client, step.part().index(), LedgerParameters.EDGES));
+                        client -> ChaosLoad.isOf(client, step.part().index(), ChaosStack.EDGES));
         List<QosTotals> perQos = window.close(inWindow, cut);
         recoveries.computeIfAbsent(step.fault(), f -> new ArrayList<>()).add(recovery);
         progress.line(String.format(
@@ -161,7 +156,7 @@ public final class ChaosTest {
         List<String> lines = new ArrayList<>(window.violations());
         for (QosTotals totals : perQos) {
             double perSecond = (totals.expected() + totals.doubtful()) / seconds;
-            long bound = Math.round(perSecond * IN_DOUBT_SECONDS / LedgerParameters.EDGES);
+            long bound = Math.round(perSecond * IN_DOUBT_SECONDS / ChaosStack.EDGES);
             sums.set(totals.qos(), sums.get(totals.qos()).plus(totals));
             progress.line("    " + totals);
             lines.addAll(totals.violations(step.fault(), bound));
@@ -171,14 +166,15 @@ public final class ChaosTest {
         lines.forEach(line -> violations.add("step " + step.number() + ", " + step.what() + ": " + line));
     }
 
-    private Result report(double seconds) {
+    private void report(double seconds) {
         for (QosTotals totals : sums) {
             result.note(totals.toString());
         }
         result.note(load.late()
                 + " copies came after their page was closed, of publications in doubt or counted as dropped");
         violations.stream().limit(2L * LINES_SHOWN).forEach(line -> result.note("WRONG: " + line));
-        result.figure(one("run", "s", seconds)).figure(one("publications", "", load.published()));
+        result.figure(Measurement.single("run", "s", seconds))
+                .figure(Measurement.single("publications", "", load.published()));
         recoveries.forEach((fault, times) ->
                 result.figure(new Measurement(fault + ", from the fault until well and nothing late", "s", times)));
         for (QosTotals totals : sums) {
@@ -196,18 +192,13 @@ public final class ChaosTest {
                             totals.delivered() + totals.totalDropped());
         }
         long lateDuplicates = load.lateDuplicates(2);
-        return result.invariant("QoS 2: repeats after the page was closed", 0, lateDuplicates)
+        result.invariant("QoS 2: repeats after the page was closed", 0, lateDuplicates)
                 .invariant("sessions lost", 0, load.sessionsLost())
-                .invariant("broken promises", 0, violations.size())
-                .build();
-    }
-
-    private static Measurement one(String of, String unit, double value) {
-        return new Measurement(of, unit, List.of(value));
+                .invariant("broken promises", 0, violations.size());
     }
 
     private static Measurement copies(String of, long count) {
-        return one(of, "copies", (double) count);
+        return Measurement.single(of, "copies", (double) count);
     }
 
     private interface Condition {

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Random;
 
 /** What can happen to a stack. */
-public enum Fault {
+enum Fault {
     /** SIGKILL to an edge, which is started again after some seconds. */
     EDGE(0, 5, 20),
     /** SIGKILL to a router, which is replaced. */

@@ -1,205 +1,157 @@
 package io.hereabouts.perf.e2e;
 
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.GridWorld;
+import io.hereabouts.perf.harness.MachineUsage;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.PostgisOptions;
+import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.route.TableComparison;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/**
- * Hereabouts beside what a user would pick instead, for the same work: each subscriber gets the publications about the
- * entities in its zone. In turn, with the same clients. For one thread.
- */
-public final class AlternativesBenchmark implements AutoCloseable {
-
-    private static final String STACK = "Hereabouts";
+/** Hereabouts against other ways to give each subscriber the publications about the entities in its zone. */
+@Command(
+        name = "alternatives",
+        description = {
+            "Measures Hereabouts against what could be used instead.",
+            "A topic filter per entity; broadcast with client-side filtering; a PostGIS query per publication; a KTable."
+        })
+final class AlternativesBenchmark extends Benchmark {
     private static final int WORKERS = 2;
+    private static final List<LoadCandidate.Cost> MACHINE = List.of(
+            new LoadCandidate.Cost(
+                    "CPU a publication", "µs", () -> MachineUsage.now().map(use -> use.cpuMillis() * 1e3)),
+            new LoadCandidate.Cost("bytes between processes a publication", "bytes", () -> MachineUsage.now()
+                    .map(use -> (double) use.loopbackBytes())));
 
-    private final AlternativesParameters parameters;
-    private final Progress progress;
-    private final GridWorld world;
-    private final String ids;
-    /** Whether all processes were started here, so that what the machine does is all that is done. */
-    private final boolean allHere;
+    private final RunId run = RunId.random();
 
-    private final long run = RunIds.fresh();
-    private final String name = "perf/" + HexFormat.of().toHexDigits(run);
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-    private final List<Alternative> alternatives = new ArrayList<>();
+    @Mixin
+    private PostgisOptions postgis;
 
-    private AlternativesBenchmark(AlternativesParameters parameters, StackChoice choice, Progress progress) {
-        this.parameters = parameters;
-        this.progress = progress;
-        this.allHere = choice.kafka() == null && choice.plain() == null;
-        // ids count as bytes that are sent, so they are long only where they have to be unique
-        this.ids = choice.kafka() == null ? "perf" : name;
-        this.world =
-                new GridWorld(ids, parameters.zones() + parameters.entities(), parameters.zones(), parameters.seed());
-    }
+    @Mixin
+    private StackOptions stack;
 
-    /**
-     * Measures.
-     *
-     * @throws MeasurementException if something did not start, refused or stands still, or others use the stack
-     */
-    public static Result run(
-            AlternativesParameters parameters, StackChoice choice, Zones.Source source, Progress progress)
-            throws MeasurementException, InterruptedException {
-        Result.Builder result = Result.of(parameters.scenario(choice));
+    @Mixin
+    private LoadOptions load = new LoadOptions(500, 10, 128);
+
+    @Mixin
+    private BaselineOptions baseline;
+
+    @Option(names = "--zones", description = "zones, each with one subscriber")
+    @Range(min = 2, max = 1_000)
+    private int zones = 20;
+
+    @Option(names = "--entities", description = "entities in all zones together")
+    @Range(max = 100_000)
+    private int entities = 1_000;
+
+    @Option(names = "--records", description = "publications per round of router and KTable")
+    @Range(min = 1_000, max = 100_000_000)
+    private int records = 200_000;
+
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         Optional<KafkaConnection> running;
-        try (StackFixture fixture = StackFixture.open(choice, progress);
-                AlternativesBenchmark benchmark = new AlternativesBenchmark(parameters, choice, progress)) {
-            running = fixture.stays() ? Optional.of(fixture.wiring().kafka()) : Optional.empty();
-            benchmark.open(fixture, choice.plain() == null ? fixture.plainBroker() : choice.plain(), source);
-            benchmark.measure();
-            benchmark.report(result);
+        try (StackFixture fixture = StackFixture.open(stack, progress)) {
+            running = fixture.isExternal() ? Optional.of(fixture.wiring().kafka()) : Optional.empty();
+            Optional<MqttAddress> named = baseline.plain();
+            compare(fixture, named.isPresent() ? named.get() : fixture.plainBroker(), result);
         } catch (InvalidSettingsException e) {
             throw new MeasurementException("settings", e);
         }
-        TableComparison.run(parameters.routing(), running, progress, result);
-        return result.note("CPU and bytes: of the whole machine, and only if all brokers were started for the run")
-                .note("KTable: without topic filters and without MQTT, against the router alone")
-                .build();
+        new TableComparison(seed, records, load.payload, load.rounds).run(running, progress, result);
+        result.note("CPU and bytes: of the whole machine, and only if all brokers were started for the run")
+                .note("KTable: without topic filters and without MQTT, against the router alone");
     }
 
-    private void open(StackFixture fixture, MqttAddress plain, Zones.Source source)
+    @SuppressWarnings("try") // the entities and the service only have to exist meanwhile
+    private void compare(StackFixture fixture, MqttAddress plain, Result.Builder result)
             throws MeasurementException, InterruptedException {
-        write(fixture);
-        progress.line("connecting " + 4 * parameters.zones() + " subscribers");
-        add(STACK, fixture.edge(), "spatial", true, zone -> subscriber(name + "/spatial", zone, true, false));
-        add(
-                "topic per entity",
-                plain,
-                "topics",
-                false,
-                zone -> new Load.Subscriber(
-                        roads(zone).mapToObj(road -> name + "/topics/" + road).toList(), null, isIn(zone), false));
-        add("broadcast", plain, "all", false, zone -> subscriber(name + "/all", zone, false, true));
-        String asking = name + "/query";
-        List<PhysicalEntity> entities = world.entities();
-        Zones zones = keep(source.fill(
-                entities.subList(0, parameters.zones()), entities.subList(parameters.zones(), entities.size())));
-        keep(QueryService.start(plain, asking, parameters.qos(), WORKERS, world, zones));
-        add(
-                "query a publication",
-                plain,
-                "query",
-                false,
-                zone -> new Load.Subscriber(
-                        List.of(QueryService.topicFilter(asking, world.zoneId(zone))), null, isIn(zone), false));
-    }
-
-    private void write(StackFixture fixture) throws MeasurementException, InterruptedException {
-        progress.line(
-                "adding " + parameters.entities() + " entities in " + parameters.zones() + " zones, ids " + ids + "/…");
-        // the first zone is written last, so the stack knows all when it knows that
-        List<PhysicalEntity> entities = new ArrayList<>(world.entities());
-        Collections.reverse(entities);
-        keep(TemporaryEntities.add(fixture, ids, entities, world.descriptor(0)));
-    }
-
-    private Load.Subscriber subscriber(String prefix, int zone, boolean spatial, boolean sorts) {
-        @Nullable String descriptor = spatial ? world.descriptor(zone) : null;
-        return new Load.Subscriber(List.of(prefix + "/#"), descriptor, isIn(zone), sorts);
-    }
-
-    private IntPredicate isIn(int zone) {
-        return road -> world.zoneOf(road) == zone;
-    }
-
-    private IntStream roads(int zone) {
-        return IntStream.range(0, parameters.entities()).filter(isIn(zone));
-    }
-
-    private void add(
-            String of, MqttAddress broker, String topic, boolean spatial, IntFunction<Load.Subscriber> subscribers)
-            throws MeasurementException, InterruptedException {
-        Load.Plan plan = new Load.Plan(
-                run,
-                name + "/" + topic,
-                IntStream.range(0, parameters.entities()).mapToObj(world::id).toList(),
-                spatial,
-                IntStream.range(0, parameters.zones()).mapToObj(subscribers).toList(),
-                parameters.qos(),
-                parameters.payload(),
-                parameters.seed());
-        alternatives.add(new Alternative(of, keep(Load.open(broker, plan))));
-    }
-
-    private void measure() throws MeasurementException, InterruptedException {
-        for (Alternative each : alternatives) {
-            progress.line("warm-up: " + each.name());
-            each.warmUp(parameters);
-        }
-        for (int r = 1; r <= parameters.rounds(); r++) {
-            for (Alternative each : alternatives) {
-                Round round = each.atRate(parameters);
-                progress.line(String.format(
-                        Locale.ROOT,
-                        "latency, round %d of %d, %s: p50 %.2f ms",
-                        r,
-                        parameters.rounds(),
-                        each.name(),
-                        round.millis(50)));
-            }
-        }
-        for (int r = 1; r <= parameters.rounds(); r++) {
-            for (Alternative each : alternatives) {
-                Round round = each.asFastAsItGoes(parameters, allHere);
-                progress.line(String.format(
-                        Locale.ROOT,
-                        "throughput, round %d of %d, %s: %.0f/s",
-                        r,
-                        parameters.rounds(),
-                        each.name(),
-                        round.rate()));
-            }
+        // ids count as bytes that are sent, so they are long only where they have to be unique
+        String ids = fixture.isExternal() ? run.prefix() : "perf";
+        GridWorld world = new GridWorld(ids, zones + entities, zones, seed);
+        List<PhysicalEntity> all = world.entities();
+        // the first zone is written last, so the stack knows everything when it knows that
+        List<PhysicalEntity> reversed = new ArrayList<>(all);
+        Collections.reverse(reversed);
+        String prefix = run.prefix();
+        progress.line("adding " + entities + " entities in " + zones + " zones, ids " + ids + "/…");
+        try (TemporaryEntities added = TemporaryEntities.add(fixture, ids, reversed, world.descriptor(0));
+                ZoneQueries queries =
+                        ZoneQueries.fill(postgis.server(), all.subList(0, zones), all.subList(zones, all.size()));
+                QueryService service =
+                        QueryService.start(plain, prefix + "/query", baseline.qos, WORKERS, world, queries);
+                Load spatial = open(fixture.edge(), world, Way.SPATIAL);
+                Load topics = open(plain, world, Way.TOPICS);
+                Load broadcast = open(plain, world, Way.ALL);
+                Load query = open(plain, world, Way.QUERY)) {
+            List<LoadCandidate.Cost> costs =
+                    fixture.isExternal() || baseline.plain().isPresent() ? List.of() : MACHINE;
+            LoadCandidate.compare(
+                    List.of(
+                            new LoadCandidate("Hereabouts", spatial, costs),
+                            new LoadCandidate("topic per entity", topics, costs),
+                            new LoadCandidate("broadcast", broadcast, costs),
+                            new LoadCandidate("query a publication", query, costs)),
+                    load,
+                    progress,
+                    result);
         }
     }
 
-    private void report(Result.Builder result) {
-        alternatives.forEach(each -> each.report(result));
-        Alternative stack = alternatives.get(0);
-        for (Alternative each : alternatives.subList(1, alternatives.size())) {
-            stack.against(each, result);
-        }
-        alternatives.forEach(each -> each.invariant(result));
+    /** How a subscriber gets the publications of its zone. */
+    private enum Way {
+        SPATIAL,
+        TOPICS,
+        ALL,
+        QUERY
     }
 
-    private <T extends AutoCloseable> T keep(T what) {
-        opened.push(what);
-        return what;
+    private Load open(MqttAddress broker, GridWorld world, Way way) throws MeasurementException, InterruptedException {
+        String prefix = run.prefix() + "/" + way.name().toLowerCase(Locale.ROOT);
+        return Load.open(
+                broker,
+                new Load.Plan(
+                        run.value(),
+                        prefix,
+                        IntStream.range(0, entities).mapToObj(world::id).toList(),
+                        way == Way.SPATIAL,
+                        IntStream.range(0, zones)
+                                .mapToObj(zone -> subscriber(world, way, prefix, zone))
+                                .toList(),
+                        baseline.qos,
+                        load.payload,
+                        seed));
     }
 
-    /** Closes all of it whatever fails: the entities, which come last, must not stay in a running stack. */
-    @Override
-    public void close() throws MeasurementException {
-        List<Exception> failures = new ArrayList<>();
-        while (!opened.isEmpty()) {
-            try {
-                opened.pop().close();
-            } catch (Exception e) {
-                failures.add(e);
-            }
-        }
-        if (!failures.isEmpty()) {
-            throw new MeasurementException("something did not close", failures.get(failures.size() - 1));
-        }
+    private Load.Subscriber subscriber(GridWorld world, Way way, String prefix, int zone) {
+        IntPredicate inZone = road -> world.zoneOf(road) == zone;
+        List<String> topicFilters =
+                switch (way) {
+                    case SPATIAL, ALL -> List.of(prefix + "/#");
+                    case TOPICS ->
+                        IntStream.range(0, entities)
+                                .filter(inZone)
+                                .mapToObj(road -> prefix + "/" + road)
+                                .toList();
+                    case QUERY -> List.of(QueryService.topicFilter(prefix, world.zoneId(zone)));
+                };
+        return new Load.Subscriber(
+                topicFilters, way == Way.SPATIAL ? world.descriptor(zone) : null, inZone, way == Way.ALL);
     }
 }

@@ -24,7 +24,7 @@ final class Flood implements AutoCloseable {
     private final Mqtt5Publish message;
     private final int window;
     private final boolean reads;
-    private final LongAdder taken = new LongAdder();
+    private final LongAdder accepted = new LongAdder();
     private final AtomicLong received;
     private long published;
 
@@ -57,10 +57,7 @@ final class Flood implements AutoCloseable {
                 ? MqttClient.connect(edge, name + "-reader", m -> received.incrementAndGet())
                 : MqttClient.connectSilent(edge, name + "-silent");
         try {
-            MqttClient.Answer answer = subscriber.subscribe(topic, 1, world.descriptor(0), "perf");
-            if (answer.refused()) {
-                throw new MeasurementException("SUBSCRIBE was refused: " + answer.refusal());
-            }
+            subscriber.subscribeOrFail(topic, 1, world.descriptor(0), "perf");
             Mqtt5Publish message = Mqtt5Publish.builder()
                     .topic(MqttTopic.of(topic))
                     .qos(MqttClient.qos(1))
@@ -85,21 +82,21 @@ final class Flood implements AutoCloseable {
      *
      * @throws IllegalStateException if the edge does not take it
      */
-    void run(BooleanSupplier goesOn) throws InterruptedException {
+    void run(BooleanSupplier running) throws InterruptedException {
         Semaphore free = new Semaphore(window);
-        while (goesOn.getAsBoolean() && taken.sum() + window >= published) {
+        while (running.getAsBoolean() && accepted.sum() + window >= published) {
             free.acquire();
             published++;
             var unused = publisher.publish(message).thenAccept(ok -> {
                 if (ok) {
-                    taken.increment();
+                    accepted.increment();
                 }
                 free.release();
             });
         }
         free.acquire(window);
-        if (taken.sum() < published) {
-            throw new IllegalStateException("the edge took " + taken.sum() + " of " + published + " messages");
+        if (accepted.sum() < published) {
+            throw new IllegalStateException("the edge took " + accepted.sum() + " of " + published + " messages");
         }
         if (reads) {
             Quiescence.await(received::get, published, SETTLE);
@@ -107,8 +104,8 @@ final class Flood implements AutoCloseable {
     }
 
     /** Messages that the edge acknowledged, since the beginning. */
-    long taken() {
-        return taken.sum();
+    long accepted() {
+        return accepted.sum();
     }
 
     /** Messages that have come to the subscriber. */

@@ -1,14 +1,13 @@
 package io.hereabouts.perf.e2e;
 
+import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,12 +16,21 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * The latency of clients that do nothing wrong while others of the same edge publish at full speed, do not read, or are
  * very many, against the same clients while nobody disturbs them, in turn.
  */
-public final class FloodBenchmark {
+@Command(
+        name = "flood",
+        description = {
+            "Measures the latency of clients while others overload the same edge.",
+            "By a publisher at full speed, a subscriber that acknowledges nothing, and a crowd of subscribers."
+        })
+final class FloodBenchmark extends Benchmark {
 
     private static final int ENTITIES = 20;
     private static final String QUIET = "quiet";
@@ -31,109 +39,74 @@ public final class FloodBenchmark {
     @FunctionalInterface
     private interface Disturbance {
         /** Returns soon after it is not to go on, when nothing of it is under way. */
-        void run(BooleanSupplier goesOn) throws InterruptedException;
+        void run(BooleanSupplier running) throws InterruptedException;
     }
 
-    private final FloodParameters parameters;
-    private final Progress progress;
-    private final Load measured;
+    @Mixin
+    private StackOptions stack;
+
+    @Mixin
+    private LoadOptions load = new LoadOptions(100, 20, 1_024);
+
+    @Option(names = "--subscribers", description = "clients that are measured")
+    @Range(max = 1_000)
+    private int subscribers = 5;
+
+    @Option(names = "--crowd", description = "subscribers that all get one message per second")
+    @Range(max = 20_000)
+    private int crowd = 10_000;
+
     private final Map<String, Disturbance> disturbances = new LinkedHashMap<>();
     private final Map<String, List<Round>> rounds = new LinkedHashMap<>();
     private final List<Round> ofCrowd = new ArrayList<>();
 
-    private FloodBenchmark(
-            FloodParameters parameters, Progress progress, Load measured, Flood flood, Flood stalled, Load crowd) {
-        this.parameters = parameters;
-        this.progress = progress;
-        this.measured = measured;
-        disturbances.put(QUIET, goesOn -> {});
-        disturbances.put("a publisher at full speed", flood::run);
-        disturbances.put("the same to a subscriber that does not acknowledge", stalled::run);
-        disturbances.put("a crowd of " + parameters.crowd(), goesOn -> ofCrowd.add(crowd.atRate(1, length())));
-    }
-
-    /**
-     * Measures.
-     *
-     * @throws MeasurementException if something did not start, refused or stands still
-     */
-    public static Result run(FloodParameters parameters, StackChoice choice, Progress progress)
-            throws MeasurementException, InterruptedException {
-        Result.Builder result = Result.of(parameters.scenario(choice));
-        long run = RunIds.fresh();
-        String name = "perf/" + HexFormat.of().toHexDigits(run);
-        try (StackFixture fixture = StackFixture.open(choice, progress);
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        RunId run = RunId.random();
+        String name = run.prefix();
+        progress.line("a crowd of " + crowd + " will connect");
+        try (StackFixture fixture = StackFixture.open(stack, progress);
                 TinyWorld world = TinyWorld.add(fixture, name, ENTITIES);
                 TinyWorld flooded = TinyWorld.add(fixture, name + "/flooded", 1);
-                TinyWorld crowded = TinyWorld.add(fixture, name + "/crowded", 1)) {
-            MqttAddress edge = fixture.edge();
-            try (Load measured = Load.open(
-                            edge, plan(parameters, run, name + "/measured", world, parameters.subscribers()));
-                    Flood flood = flood(parameters, edge, name + "/flood", flooded, true);
-                    Flood stalled = flood(parameters, edge, name + "/stalled", flooded, false);
-                    Load crowd = crowd(parameters, progress, edge, run, name, crowded)) {
-                FloodBenchmark benchmark = new FloodBenchmark(parameters, progress, measured, flood, stalled, crowd);
-                benchmark.run();
-                benchmark.report(result, crowd);
-                result.note("the publisher at full speed: " + flood.taken() + " messages acknowledged, "
-                                + flood.received()
-                                + " came to its subscriber; the edge drops what is too much for one client")
-                        .note("for a subscriber that acknowledges nothing: " + stalled.taken()
-                                + " messages acknowledged");
-            }
+                TinyWorld crowded = TinyWorld.add(fixture, name + "/crowded", 1);
+                Load measured = Load.open(fixture.edge(), plan(run, "measured", world, subscribers));
+                Flood flood = Flood.open(fixture.edge(), name + "/flood", flooded, true, load.window, load.payload);
+                Flood stalled =
+                        Flood.open(fixture.edge(), name + "/stalled", flooded, false, load.window, load.payload);
+                Load many = Load.open(fixture.edge(), plan(run, "crowd", crowded, crowd))) {
+            disturbances.put(QUIET, running -> {});
+            disturbances.put("a publisher at full speed", flood::run);
+            disturbances.put("the same to a subscriber that does not acknowledge", stalled::run);
+            disturbances.put("a crowd of " + crowd, running -> ofCrowd.add(many.atRate(1, load.roundLength())));
+            takeTurns(measured);
+            report(result);
+            measured.invariants(
+                    "measured", rounds.values().stream().flatMap(List::stream).toList(), result);
+            many.invariants("crowd", ofCrowd, result);
+            result.note("the publisher at full speed: " + flood.accepted() + " messages acknowledged, "
+                            + flood.received()
+                            + " came to its subscriber; the edge drops what is too much for one client")
+                    .note("for a subscriber that acknowledges nothing: " + stalled.accepted()
+                            + " messages acknowledged");
         }
-        return result.build();
     }
 
-    private static Flood flood(
-            FloodParameters parameters, MqttAddress edge, String topic, TinyWorld world, boolean reads)
-            throws MeasurementException, InterruptedException {
-        return Flood.open(edge, topic, world, reads, parameters.window(), parameters.payload());
+    private Load.Plan plan(RunId run, String topic, TinyWorld world, int clients) {
+        return Load.Plan.ofAll(run, topic, world, true, clients, 1, PayloadHeader.BYTES, seed);
     }
 
-    private static Load crowd(
-            FloodParameters parameters, Progress progress, MqttAddress edge, long run, String name, TinyWorld world)
-            throws MeasurementException, InterruptedException {
-        progress.line("connecting a crowd of " + parameters.crowd());
-        return Load.open(edge, plan(parameters, run, name + "/crowd", world, parameters.crowd()));
-    }
-
-    private static Load.Plan plan(
-            FloodParameters parameters, long run, String prefix, TinyWorld world, int subscribers) {
-        return new Load.Plan(
-                run,
-                prefix,
-                world.detectors(),
-                true,
-                Collections.nCopies(
-                        subscribers,
-                        new Load.Subscriber(List.of(prefix + "/#"), world.descriptor(0), entity -> true, false)),
-                1,
-                PayloadHeader.BYTES,
-                parameters.seed());
-    }
-
-    private Duration length() {
-        return Duration.ofSeconds(parameters.seconds());
-    }
-
-    private void run() throws MeasurementException, InterruptedException {
-        if (parameters.warmUp() > 0) {
+    private void takeTurns(Load measured) throws MeasurementException, InterruptedException {
+        if (load.warmUp > 0) {
             progress.line("warm-up");
-            keep("warm-up", measured.asFastAsItGoes(parameters.window(), Duration.ofSeconds(parameters.warmUp())));
+            keep("warm-up", measured.atFullSpeed(load.window, Duration.ofSeconds(load.warmUp)));
         }
-        for (int r = 1; r <= parameters.rounds(); r++) {
+        for (int r = 1; r <= load.rounds; r++) {
             for (Map.Entry<String, Disturbance> each : disturbances.entrySet()) {
-                Round round = beside(each.getValue());
+                Round round = beside(measured, each.getValue());
                 keep(each.getKey(), round);
+                String name = Progress.round(r, load.rounds) + ", " + each.getKey();
                 progress.line(String.format(
-                        Locale.ROOT,
-                        "round %d of %d, %s: p50 %.2f ms, p99 %.2f ms",
-                        r,
-                        parameters.rounds(),
-                        each.getKey(),
-                        round.millis(50),
-                        round.millis(99)));
+                        Locale.ROOT, "%s: p50 %.2f ms, p99 %.2f ms", name, round.millis(50), round.millis(99)));
             }
         }
     }
@@ -143,7 +116,7 @@ public final class FloodBenchmark {
     }
 
     /** A round of the clients that are measured, while something else goes on. */
-    private Round beside(Disturbance disturbance) throws MeasurementException, InterruptedException {
+    private Round beside(Load measured, Disturbance disturbance) throws MeasurementException, InterruptedException {
         AtomicBoolean over = new AtomicBoolean();
         FutureTask<Void> task = new FutureTask<>(() -> {
             disturbance.run(() -> !over.get());
@@ -153,7 +126,7 @@ public final class FloodBenchmark {
         thread.setDaemon(true);
         thread.start();
         try {
-            Round round = measured.atRate(parameters.rate(), length());
+            Round round = measured.atRate(load.rate, load.roundLength());
             over.set(true);
             task.get();
             return round;
@@ -164,7 +137,7 @@ public final class FloodBenchmark {
         }
     }
 
-    private void report(Result.Builder result, Load crowd) {
+    private void report(Result.Builder result) {
         List<Round> quiet = rounds.getOrDefault(QUIET, List.of());
         for (double percentile : List.of(50d, 99d)) {
             String label = "p" + (int) percentile;
@@ -177,13 +150,9 @@ public final class FloodBenchmark {
             });
         }
         result.figure(latency("crowd: p50", ofCrowd, 50)).figure(latency("crowd: p99", ofCrowd, 99));
-        measured.invariant(
-                "measured", rounds.values().stream().flatMap(List::stream).toList(), result);
-        crowd.invariant("crowd", ofCrowd, result);
     }
 
     private static Measurement latency(String of, List<Round> rounds, double percentile) {
-        return new Measurement(
-                of, "ms", rounds.stream().map(round -> round.millis(percentile)).toList());
+        return Measurement.each(of, "ms", rounds, round -> round.millis(percentile));
     }
 }

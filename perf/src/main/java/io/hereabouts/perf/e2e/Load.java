@@ -9,6 +9,7 @@ import io.hereabouts.perf.harness.Result;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
@@ -31,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Load implements AutoCloseable {
 
-    private static final Duration STALL = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Subscribers that connect at the same time. */
-    private static final int AT_A_TIME = 16;
+    private static final int CONCURRENT_CONNECTS = 16;
 
     /**
      * What is published and to whom.
@@ -58,6 +59,30 @@ final class Load implements AutoCloseable {
             subscribers = List.copyOf(subscribers);
         }
 
+        /** A plan in which all subscribers get every message of a tiny world, by a neighborhood or without one. */
+        static Plan ofAll(
+                RunId run,
+                String topic,
+                TinyWorld world,
+                boolean spatial,
+                int subscribers,
+                int qos,
+                int payload,
+                long seed) {
+            String prefix = run.prefix() + "/" + topic;
+            Subscriber each =
+                    new Subscriber(List.of(prefix + "/#"), spatial ? world.descriptor(0) : null, entity -> true, false);
+            return new Plan(
+                    run.value(),
+                    prefix,
+                    world.detectors(),
+                    spatial,
+                    Collections.nCopies(subscribers, each),
+                    qos,
+                    payload,
+                    seed);
+        }
+
         /** How many subscribers want the messages of an entity. */
         int copies(int entity) {
             return (int)
@@ -71,9 +96,10 @@ final class Load implements AutoCloseable {
      * @param topicFilters what it subscribes to
      * @param descriptor of the neighborhood to subscribe to; null for none
      * @param wants whether it is to get the messages of this entity
-     * @param sorts whether it throws away what it does not want; if not, that must not come
+     * @param filtersLocally whether it throws away what it does not want; if not, that must not come
      */
-    record Subscriber(List<String> topicFilters, @Nullable String descriptor, IntPredicate wants, boolean sorts) {}
+    record Subscriber(
+            List<String> topicFilters, @Nullable String descriptor, IntPredicate wants, boolean filtersLocally) {}
 
     private record Template(MqttTopic topic, Mqtt5UserProperties properties, int copies) {}
 
@@ -82,7 +108,7 @@ final class Load implements AutoCloseable {
     private final MqttClient publisher;
     private final Queue<MqttClient> clients = new ConcurrentLinkedQueue<>();
     private final LongAdder foreign = new LongAdder();
-    private final LongAdder thrownAway = new LongAdder();
+    private final LongAdder discarded = new LongAdder();
     private final Random random;
     private int rounds;
     private volatile @Nullable Round current;
@@ -104,7 +130,7 @@ final class Load implements AutoCloseable {
     static Load open(MqttAddress broker, Plan plan) throws MeasurementException, InterruptedException {
         String name = plan.topicPrefix().replace('/', '-');
         Load load = new Load(plan, MqttClient.connect(broker, name + "-publisher", m -> {}));
-        ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME);
+        ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_CONNECTS);
         try {
             List<Callable<Void>> all = new ArrayList<>();
             for (int s = 0; s < plan.subscribers().size(); s++) {
@@ -136,10 +162,7 @@ final class Load implements AutoCloseable {
         MqttClient client = MqttClient.connect(broker, id, m -> received(number, m));
         clients.add(client);
         for (String topicFilter : subscriber.topicFilters()) {
-            MqttClient.Answer answer = client.subscribe(topicFilter, plan.qos(), subscriber.descriptor(), "perf");
-            if (answer.refused()) {
-                throw new MeasurementException("SUBSCRIBE was refused: " + answer.refusal());
-            }
+            client.subscribeOrFail(topicFilter, plan.qos(), subscriber.descriptor(), "perf");
         }
     }
 
@@ -166,13 +189,13 @@ final class Load implements AutoCloseable {
     }
 
     /** Closed loop: as fast as copies arrive, with so many messages on their way. */
-    Round asFastAsItGoes(int window, Duration duration) throws MeasurementException, InterruptedException {
+    Round atFullSpeed(int window, Duration duration) throws MeasurementException, InterruptedException {
         Round round = begin(
                 window * templates.stream().mapToInt(Template::copies).max().orElseThrow());
         long end = System.nanoTime() + duration.toNanos();
         for (int n = 0; System.nanoTime() < end; n++) {
             Template template = next();
-            if (!round.window().tryAcquire(template.copies(), STALL.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!round.window().tryAcquire(template.copies(), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new MeasurementException("copies stay away: " + round.delivered() + " of " + round.expected());
             }
             publish(round, template, n, System.nanoTime());
@@ -193,13 +216,13 @@ final class Load implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are counted
     private void publish(Round round, Template template, int sequence, long due) {
-        PayloadHeader note = new PayloadHeader(plan.run(), round.number(), sequence, due);
+        PayloadHeader header = new PayloadHeader(plan.run(), round.number(), sequence, due);
         round.published(template.copies());
         publisher
                 .publish(Mqtt5Publish.builder()
                         .topic(template.topic())
                         .qos(MqttClient.qos(plan.qos()))
-                        .payload(note.payload(plan.payload()))
+                        .payload(header.payload(plan.payload()))
                         .userProperties(template.properties())
                         .build())
                 .thenAccept(round::answered);
@@ -210,20 +233,20 @@ final class Load implements AutoCloseable {
         Round round = current;
         int entity = entity(message.getTopic().toString());
         Subscriber whose = plan.subscribers().get(subscriber);
-        if (entity >= 0 && whose.sorts() && !whose.wants().test(entity)) {
-            thrownAway.increment();
+        if (entity >= 0 && whose.filtersLocally() && !whose.wants().test(entity)) {
+            discarded.increment();
             return;
         }
-        PayloadHeader note = PayloadHeader.of(message.getPayloadAsBytes()).orElse(null);
+        PayloadHeader header = PayloadHeader.of(message.getPayloadAsBytes()).orElse(null);
         if (round == null
-                || note == null
+                || header == null
                 || entity < 0
                 || !whose.wants().test(entity)
-                || note.run() != plan.run()
-                || note.round() != round.number()) {
+                || header.run() != plan.run()
+                || header.round() != round.number()) {
             foreign.increment();
         } else {
-            round.received(subscriber, note, entity, now);
+            round.received(subscriber, header, entity, now);
         }
     }
 
@@ -241,16 +264,16 @@ final class Load implements AutoCloseable {
     }
 
     /** Copies that came to those who sort themselves and do not want them, since the beginning. */
-    long thrownAway() {
-        return thrownAway.sum();
+    long discarded() {
+        return discarded.sum();
     }
 
     /** Adds the books of rounds of this load. */
-    void invariant(String name, List<Round> rounds, Result.Builder result) {
+    void invariants(String name, List<Round> rounds, Result.Builder result) {
         result.invariant(name + ": acknowledged", sum(rounds, Round::published), sum(rounds, Round::acknowledged))
                 .invariant(name + ": copies delivered", sum(rounds, Round::expected), sum(rounds, Round::delivered))
                 .invariant(name + ": copies repeated", 0, sum(rounds, Round::duplicates))
-                .invariant(name + ": copies out of order", 0, sum(rounds, Round::disordered))
+                .invariant(name + ": copies out of order", 0, sum(rounds, Round::outOfOrder))
                 .invariant(name + ": copies of others, or late", 0, foreign());
     }
 

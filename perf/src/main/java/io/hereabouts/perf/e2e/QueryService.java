@@ -24,7 +24,7 @@ final class QueryService implements AutoCloseable {
     private static final long END_SECONDS = 10;
 
     /** @param queries of this thread only */
-    private record Worker(ExecutorService thread, Zones.Lookup queries) {}
+    private record Worker(ExecutorService thread, ZoneQueries.Lookup queries) {}
 
     private final String prefix;
     private final GridWorld world;
@@ -41,7 +41,8 @@ final class QueryService implements AutoCloseable {
      *
      * @param prefix of the topic names; the last level of each is the number of a road
      */
-    static QueryService start(MqttAddress broker, String prefix, int qos, int workers, GridWorld world, Zones zones)
+    static QueryService start(
+            MqttAddress broker, String prefix, int qos, int workers, GridWorld world, ZoneQueries zones)
             throws MeasurementException, InterruptedException {
         QueryService service = new QueryService(prefix, world);
         try {
@@ -53,10 +54,7 @@ final class QueryService implements AutoCloseable {
             service.clients.add(out);
             MqttClient in = MqttClient.connect(broker, name + "-in", m -> service.received(m, out));
             service.clients.add(in);
-            MqttClient.Answer answer = in.subscribe(prefix + "/+", qos, null, "");
-            if (answer.refused()) {
-                throw new MeasurementException("SUBSCRIBE was refused: " + answer.refusal());
-            }
+            in.subscribeOrFail(prefix + "/+", qos, null, "");
             return service;
         } catch (MeasurementException | RuntimeException | InterruptedException e) {
             service.close();
@@ -98,7 +96,7 @@ final class QueryService implements AutoCloseable {
         clients.forEach(MqttClient::close);
         for (Worker worker : workers) {
             worker.thread().shutdown();
-            try (Zones.Lookup queries = worker.queries()) {
+            try (ZoneQueries.Lookup queries = worker.queries()) {
                 if (!worker.thread().awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
                     LOG.warn("{} still works", queries);
                 }

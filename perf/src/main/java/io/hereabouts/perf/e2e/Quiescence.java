@@ -7,26 +7,26 @@ import java.util.function.LongSupplier;
 /** Waits for what is on its way. No state. */
 final class Quiescence {
 
-    private static final long LOOK_NANOS = 1_000_000;
+    private static final long POLL_NANOS = 1_000_000;
 
     private Quiescence() {}
 
     /**
      * Returns when as much has come as is expected, or when nothing has come for a while.
      *
-     * @param come how much has come so far
+     * @param arrived how much has come so far
      */
-    static void await(LongSupplier come, long expected, Duration quiet) throws InterruptedException {
+    static void await(LongSupplier arrived, long expected, Duration quiet) throws InterruptedException {
         long before = -1;
         long progressed = System.nanoTime();
-        for (long now = come.getAsLong(); now < expected; now = come.getAsLong()) {
+        for (long now = arrived.getAsLong(); now < expected; now = arrived.getAsLong()) {
             if (now > before) {
                 before = now;
                 progressed = System.nanoTime();
             } else if (System.nanoTime() - progressed > quiet.toNanos()) {
                 return;
             }
-            TimeUnit.NANOSECONDS.sleep(LOOK_NANOS);
+            TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
         }
     }
 }

@@ -22,7 +22,7 @@ final class Round {
     private final LongAdder refused = new LongAdder();
     private final long beginNanos = System.nanoTime();
     private final LongAdder published = new LongAdder();
-    private final LongAdder owed = new LongAdder();
+    private final LongAdder expectedCopies = new LongAdder();
 
     /**
      * @param window copies that may be on their way at the start; one more may for each that comes
@@ -46,16 +46,16 @@ final class Round {
 
     /** One more was published, which so many subscribers are to get. */
     void published(int copies) {
-        owed.add(copies);
+        expectedCopies.add(copies);
         published.increment();
     }
 
-    void answered(boolean taken) {
-        (taken ? acknowledged : refused).increment();
+    void answered(boolean accepted) {
+        (accepted ? acknowledged : refused).increment();
     }
 
-    void received(int subscriber, PayloadHeader note, int entity, long now) {
-        if (subscriberStats.get(subscriber).received(note.sequence(), entity, now, now - note.intendedNanos())) {
+    void received(int subscriber, PayloadHeader header, int entity, long now) {
+        if (subscriberStats.get(subscriber).received(header.sequence(), entity, now, now - header.intendedNanos())) {
             window.release();
         }
     }
@@ -75,7 +75,7 @@ final class Round {
 
     /** Copies that are owed. */
     long expected() {
-        return owed.sum();
+        return expectedCopies.sum();
     }
 
     /** Copies that came, each once. */
@@ -87,8 +87,8 @@ final class Round {
         return subscriberStats.stream().mapToLong(SubscriberStats::duplicates).sum();
     }
 
-    long disordered() {
-        return subscriberStats.stream().mapToLong(SubscriberStats::disordered).sum();
+    long outOfOrder() {
+        return subscriberStats.stream().mapToLong(SubscriberStats::outOfOrder).sum();
     }
 
     /** Publications a second from the first to the arrival of the last copy. */

@@ -31,7 +31,7 @@ final class StackFixture implements AutoCloseable {
 
     private static final String LOOPBACK = "127.0.0.1";
     private static final Duration ACCEPTED_WITHIN = Duration.ofSeconds(60);
-    private static final long AGAIN_NANOS = 100_000_000;
+    private static final long RETRY_NANOS = 100_000_000;
 
     private final Deque<ChildProcess> started = new ArrayDeque<>();
     private final TempDirectory directory;
@@ -40,16 +40,16 @@ final class StackFixture implements AutoCloseable {
     private final MqttAddress edge;
     private @Nullable ChildProcess plain;
     private @Nullable ChildProcess stack;
-    private final boolean stays;
+    private final boolean isExternal;
 
-    private StackFixture(StackChoice choice, TempDirectory directory, Progress progress) throws MeasurementException {
+    private StackFixture(StackOptions options, TempDirectory directory, Progress progress) throws MeasurementException {
         this.directory = directory;
         this.progress = progress;
-        this.settings = new HashMap<>(choice.settings());
-        this.stays = choice.kafka() != null;
-        if (choice.kafka() != null) {
-            settings.put("kafka.bootstrap-servers", choice.kafka());
-            this.edge = Objects.requireNonNull(choice.mqtt());
+        this.settings = new HashMap<>(options.settings());
+        this.isExternal = options.kafka() != null;
+        if (options.kafka() != null) {
+            settings.put("kafka.bootstrap-servers", options.kafka());
+            this.edge = Objects.requireNonNull(options.mqtt());
             return;
         }
         progress.line("starting a stack");
@@ -70,11 +70,12 @@ final class StackFixture implements AutoCloseable {
      *
      * @throws MeasurementException if it did not start, or runs and others publish there
      */
-    static StackFixture open(StackChoice choice, Progress progress) throws MeasurementException, InterruptedException {
+    static StackFixture open(StackOptions options, Progress progress)
+            throws MeasurementException, InterruptedException {
         TempDirectory directory = TempDirectory.create();
         try {
-            StackFixture fixture = new StackFixture(choice, directory, progress);
-            if (fixture.stays()) {
+            StackFixture fixture = new StackFixture(options, directory, progress);
+            if (fixture.isExternal()) {
                 ForeignTraffic.refuse(fixture.wiring());
             }
             return fixture;
@@ -88,8 +89,8 @@ final class StackFixture implements AutoCloseable {
     }
 
     /** Whether the stack goes on when this is closed. */
-    boolean stays() {
-        return stays;
+    boolean isExternal() {
+        return isExternal;
     }
 
     /** CPU time of the stack's process; empty if it was not started here. */
@@ -109,7 +110,7 @@ final class StackFixture implements AutoCloseable {
 
     /** The stack's settings, on the Kafka that runs; those of the environment count for a stack that was there before. */
     StackSettings settings() throws InvalidSettingsException {
-        return Settings.load(Optional.empty(), settings, stays ? System.getenv() : Map.of());
+        return Settings.load(Optional.empty(), settings, isExternal ? System.getenv() : Map.of());
     }
 
     /** As {@link #settings}. */
@@ -130,7 +131,7 @@ final class StackFixture implements AutoCloseable {
                     throw new MeasurementException(
                             "the stack does not know the entities of this run: " + answer.refusal());
                 }
-                TimeUnit.NANOSECONDS.sleep(AGAIN_NANOS);
+                TimeUnit.NANOSECONDS.sleep(RETRY_NANOS);
                 answer = client.subscribe(clientId, 0, descriptor, "world");
             }
         }
@@ -144,7 +145,7 @@ final class StackFixture implements AutoCloseable {
         return new MqttAddress(
                 LOOPBACK,
                 Integer.parseInt(
-                        keep(ChildProcess.edge(id, arguments(own), stays)).address()));
+                        keep(ChildProcess.edge(id, arguments(own), isExternal)).address()));
     }
 
     /** Where the stack's broker keeps sessions. */

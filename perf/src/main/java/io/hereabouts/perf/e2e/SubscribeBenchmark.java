@@ -1,16 +1,17 @@
 package io.hereabouts.perf.e2e;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClient;
 import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +21,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * How long a SUBSCRIBE takes until its SUBACK. Each neighborhood is subscribed three times: by a client of a second edge,
@@ -27,7 +31,13 @@ import org.HdrHistogram.Histogram;
  * edge. Beside them goes a subscription without neighborhood. After each of these a publication must reach all three:
  * the SUBACK said so.
  */
-public final class SubscribeBenchmark implements AutoCloseable {
+@Command(
+        name = "subscribe",
+        description = {
+            "Measures the time from SUBSCRIBE to SUBACK.",
+            "For a neighborhood that is new, known on another edge, and known on the same edge."
+        })
+final class SubscribeBenchmark extends Benchmark {
 
     private static final double MOST_MILLIS = 10;
     private static final int QOS = 1;
@@ -47,11 +57,22 @@ public final class SubscribeBenchmark implements AutoCloseable {
         }
     }
 
-    private final SubscribeParameters parameters;
-    private final Progress progress;
-    private final TinyWorld world;
-    private final String prefix;
-    private final Random random;
+    @Mixin
+    private StackOptions stack;
+
+    @Option(names = "--subscriptions", description = "subscriptions of each kind per round")
+    @Range(max = 10_000)
+    private int subscriptions = 100;
+
+    @Option(names = "--rounds", description = "rounds after the warm-up")
+    @Range(max = 100)
+    private int rounds = 3;
+
+    @Option(names = "--entities", description = "entities per neighborhood")
+    @Range(max = TinyWorld.MAX_DETECTORS)
+    private int entities = 50;
+
+    private final String prefix = RunId.random().prefix();
     private final Map<Kind, MqttClient> clients = new EnumMap<>(Kind.class);
     private final Semaphore arrivals = new Semaphore(0);
     private final LongAdder unexpected = new LongAdder();
@@ -60,34 +81,18 @@ public final class SubscribeBenchmark implements AutoCloseable {
     private long accepted;
     private long arrived;
 
-    private SubscribeBenchmark(SubscribeParameters parameters, Progress progress, TinyWorld world, String prefix) {
-        this.parameters = parameters;
-        this.progress = progress;
-        this.world = world;
-        this.prefix = prefix;
-        this.random = new Random(parameters.seed());
-    }
-
-    /**
-     * Measures.
-     *
-     * @throws MeasurementException if something did not start or did not answer
-     */
-    public static Result run(SubscribeParameters parameters, StackChoice choice, Progress progress)
-            throws MeasurementException, InterruptedException {
-        Result.Builder result = Result.of(parameters.scenario(choice));
-        String run = HexFormat.of().toHexDigits(RunIds.fresh());
-        String prefix = "perf/" + run;
-        try (StackFixture fixture = StackFixture.open(choice, progress)) {
-            MqttAddress second = fixture.secondEdge("perf-" + run);
-            progress.line("adding " + parameters.entities() + " entities, ids " + prefix + "/…");
-            try (TinyWorld world = TinyWorld.add(fixture, prefix, parameters.entities());
-                    SubscribeBenchmark benchmark = new SubscribeBenchmark(parameters, progress, world, prefix)) {
-                benchmark.connect(fixture.edge(), second);
-                benchmark.run(result);
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        try (StackFixture fixture = StackFixture.open(stack, progress)) {
+            MqttAddress second = fixture.secondEdge(prefix.replace('/', '-'));
+            progress.line("adding " + entities + " entities, ids " + prefix + "/…");
+            try (TinyWorld world = TinyWorld.add(fixture, prefix, entities)) {
+                connect(fixture.edge(), second);
+                measure(world, result);
+            } finally {
+                clients.values().forEach(MqttClient::close);
             }
         }
-        return result.build();
     }
 
     private void connect(MqttAddress first, MqttAddress second) throws MeasurementException, InterruptedException {
@@ -97,27 +102,28 @@ public final class SubscribeBenchmark implements AutoCloseable {
         }
     }
 
-    private void run(Result.Builder result) throws MeasurementException, InterruptedException {
-        List<Map<Kind, Histogram>> rounds = new ArrayList<>();
-        for (int r = 0; r <= parameters.rounds(); r++) {
-            Map<Kind, Histogram> micros = round();
+    private void measure(TinyWorld world, Result.Builder result) throws MeasurementException, InterruptedException {
+        Random random = new Random(seed);
+        List<Map<Kind, Histogram>> measured = new ArrayList<>();
+        for (int r = 0; r <= rounds; r++) {
+            Map<Kind, Histogram> micros = round(world, random);
             progress.line(String.format(
                     Locale.ROOT,
                     "%s: known on another edge p50 %.2f ms",
-                    r == 0 ? "warm-up" : "round " + r + " of " + parameters.rounds(),
+                    Progress.round(r, rounds),
                     millis(histogram(micros, Kind.KNOWN_ELSEWHERE), 50)));
             if (r > 0) {
-                rounds.add(micros);
+                measured.add(micros);
             }
         }
         for (Kind kind : Kind.values()) {
-            result.figure(figure(kind, 50, rounds)).figure(figure(kind, 99, rounds));
+            result.figure(figure(kind, 50, measured)).figure(figure(kind, 99, measured));
             if (kind != Kind.PLAIN) {
                 result.figure(Measurement.ratio(
-                        kind.label + ": p50, ÷ plain", figure(kind, 50, rounds), figure(Kind.PLAIN, 50, rounds)));
+                        kind.label + ": p50, ÷ plain", figure(kind, 50, measured), figure(Kind.PLAIN, 50, measured)));
             }
         }
-        result.target(Target.atMost(MOST_MILLIS, figure(Kind.KNOWN_ELSEWHERE, 50, rounds)));
+        result.target(Target.atMost(MOST_MILLIS, figure(Kind.KNOWN_ELSEWHERE, 50, measured)));
         unexpected.add(arrivals.drainPermits());
         result.note("time from SUBSCRIBE to SUBACK; plain: without neighborhood, on the same edge")
                 .invariant("subscriptions accepted", (long) neighborhoods * Kind.values().length, accepted)
@@ -125,22 +131,19 @@ public final class SubscribeBenchmark implements AutoCloseable {
                 .invariant("copies not expected", 0, unexpected.sum());
     }
 
-    private static Measurement figure(Kind kind, int percentile, List<Map<Kind, Histogram>> rounds) {
-        return new Measurement(
-                kind.label + ": p" + percentile,
-                "ms",
-                rounds.stream()
-                        .map(micros -> millis(histogram(micros, kind), percentile))
-                        .toList());
+    private static Measurement figure(Kind kind, int percentile, List<Map<Kind, Histogram>> measured) {
+        return Measurement.each(
+                kind.label + ": p" + percentile, "ms", measured, micros -> millis(histogram(micros, kind), percentile));
     }
 
     /** One histogram of microseconds for each kind. */
-    private Map<Kind, Histogram> round() throws MeasurementException, InterruptedException {
+    private Map<Kind, Histogram> round(TinyWorld world, Random random)
+            throws MeasurementException, InterruptedException {
         Map<Kind, Histogram> micros = new EnumMap<>(Kind.class);
         for (Kind kind : Kind.values()) {
             micros.put(kind, new Histogram(3));
         }
-        for (int s = 0; s < parameters.subscriptions(); s++) {
+        for (int s = 0; s < subscriptions; s++) {
             int n = neighborhoods++;
             for (Kind kind : Kind.values()) {
                 MqttClient client = client(kind);
@@ -154,16 +157,16 @@ public final class SubscribeBenchmark implements AutoCloseable {
                     histogram(micros, kind).recordValue(answer.nanos() / 1_000);
                 }
             }
-            prove("n" + n);
+            verifyDelivery("n" + n, world.detectors().get(random.nextInt(entities)));
         }
         return micros;
     }
 
     /** Publishes once; the three clients must get it in this neighborhood. */
-    private void prove(String neighborhood) throws InterruptedException {
+    private void verifyDelivery(String neighborhood, String entity) throws InterruptedException {
         unexpected.add(arrivals.drainPermits());
         awaited = neighborhood;
-        String entity = world.detectors().get(random.nextInt(parameters.entities()));
+
         var unused = client(Kind.PLAIN)
                 .publish(Mqtt5Publish.builder()
                         .topic(prefix + "/spatial")
@@ -195,10 +198,5 @@ public final class SubscribeBenchmark implements AutoCloseable {
 
     private static double millis(Histogram micros, double percentile) {
         return micros.getValueAtPercentile(percentile) / 1e3;
-    }
-
-    @Override
-    public void close() {
-        clients.values().forEach(MqttClient::close);
     }
 }

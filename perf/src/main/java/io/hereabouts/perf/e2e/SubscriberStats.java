@@ -15,7 +15,7 @@ final class SubscriberStats {
     private final Histogram micros;
     private long distinct;
     private long duplicates;
-    private long disordered;
+    private long outOfOrder;
     private long latestNanos;
 
     /** @param micros gets the latencies, in microseconds; more than one thread may write to it */
@@ -39,7 +39,7 @@ final class SubscriberStats {
         seen.set(sequence);
         distinct++;
         if (sequence < latestOfEntity[entity]) {
-            disordered++;
+            outOfOrder++;
         }
         latestOfEntity[entity] = Math.max(latestOfEntity[entity], sequence);
         latestNanos = now;
@@ -56,8 +56,8 @@ final class SubscriberStats {
     }
 
     /** Messages that came after a later one about the same entity. */
-    synchronized long disordered() {
-        return disordered;
+    synchronized long outOfOrder() {
+        return outOfOrder;
     }
 
     /** When the last new message came, as {@link System#nanoTime}. */

@@ -57,7 +57,7 @@ final class TemporaryEntities implements AutoCloseable {
 
     @Override
     public void close() throws MeasurementException {
-        if (!fixture.stays()) {
+        if (!fixture.isExternal()) {
             return;
         }
         // Ctrl-C may have come as an interrupt, which Kafka's clients would answer at once

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * tables and their spatial indexes are in a database of their own, dropped when closed. Lookups may be made on any thread,
  * each is for one.
  */
-public final class ZoneQueries implements Zones {
+final class ZoneQueries implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZoneQueries.class);
 
@@ -34,7 +34,7 @@ public final class ZoneQueries implements Zones {
      *
      * @throws MeasurementException if the server refuses something
      */
-    public static ZoneQueries fill(PostgisServer server, List<PhysicalEntity> zones, List<PhysicalEntity> others)
+    static ZoneQueries fill(PostgisServer server, List<PhysicalEntity> zones, List<PhysicalEntity> others)
             throws MeasurementException {
         ZoneQueries queries = new ZoneQueries(TemporaryDatabase.create(server));
         try (Connection connection = queries.database.connect()) {
@@ -65,28 +65,28 @@ public final class ZoneQueries implements Zones {
         TemporaryDatabase.execute(connection, "ANALYZE " + table);
     }
 
-    @Override
-    public Lookup lookup() throws MeasurementException {
+    /** Opens a connection. */
+    Lookup lookup() throws MeasurementException {
         try {
-            return new PreparedLookup(database.connect());
+            return new Lookup(database.connect());
         } catch (SQLException e) {
             throw new MeasurementException("no connection to the tables of zones", e);
         }
     }
 
     /** One prepared question on one connection. For one thread. */
-    private static final class PreparedLookup implements Lookup {
+    static final class Lookup implements AutoCloseable {
         private final Connection connection;
         private final PreparedStatement zones;
 
-        PreparedLookup(Connection connection) throws SQLException {
+        Lookup(Connection connection) throws SQLException {
             this.connection = connection;
             this.zones = connection.prepareStatement(
                     "SELECT z.id FROM entity e JOIN zone z ON ST_Intersects(z.geom, e.geom) WHERE e.id = ?");
         }
 
-        @Override
-        public List<String> zonesOf(String entity) throws MeasurementException {
+        /** The ids of the zones that the entity is in. */
+        List<String> zonesOf(String entity) throws MeasurementException {
             List<String> ids = new ArrayList<>();
             try {
                 zones.setString(1, entity);

@@ -2,6 +2,7 @@ package io.hereabouts.perf.harness;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 
 /**
  * One figure, with its value in each round. What is reported is the median; the smallest and the largest say how far to
@@ -18,6 +19,17 @@ public record Measurement(String of, String unit, List<Double> rounds) {
             throw new IllegalArgumentException(of + " has no rounds");
         }
         rounds = List.copyOf(rounds);
+    }
+
+    /** A figure that has one value. */
+    public static Measurement single(String of, String unit, double value) {
+        return new Measurement(of, unit, List.of(value));
+    }
+
+    /** A figure with one value taken from each round. */
+    public static <T> Measurement each(String of, String unit, List<T> rounds, ToDoubleFunction<T> value) {
+        return new Measurement(
+                of, unit, rounds.stream().mapToDouble(value).boxed().toList());
     }
 
     /**

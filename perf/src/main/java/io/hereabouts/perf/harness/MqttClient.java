@@ -162,6 +162,19 @@ public final class MqttClient implements AutoCloseable {
                         .exceptionally(e -> new Answer(System.nanoTime() - begin, MqttFailures.of(e))));
     }
 
+    /**
+     * As {@link #subscribe}, for a subscription that must be granted.
+     *
+     * @throws MeasurementException if it is refused
+     */
+    public void subscribeOrFail(String topicFilter, int qos, @Nullable String descriptor, String neighborhoodId)
+            throws MeasurementException, InterruptedException {
+        Answer answer = subscribe(topicFilter, qos, descriptor, neighborhoodId);
+        if (answer.refused()) {
+            throw new MeasurementException("SUBSCRIBE to " + topicFilter + " was refused: " + answer.refusal());
+        }
+    }
+
     /** Publishes; completes with whether the broker took it, for QoS 0 whether it was sent. */
     public CompletableFuture<Boolean> publish(Mqtt5Publish message) {
         return client.publish(message)

@@ -5,11 +5,15 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A result for people and for programs. No state. */
@@ -30,16 +34,11 @@ public final class Report {
         line(text, "%s", result.environment());
         result.notes().forEach(note -> line(text, "%s", note));
         line(text, "");
-        int width = result.figures().stream()
-                .mapToInt(figure -> figure.of().length())
-                .max()
-                .orElse(0);
-        width = Math.max(
-                width,
-                result.invariants().stream()
-                        .mapToInt(b -> b.of().length())
-                        .max()
-                        .orElse(0));
+        int width = Stream.concat(
+                        result.figures().stream().map(Measurement::of),
+                        result.invariants().stream().map(Invariant::of))
+                .mapToInt(String::length)
+                .reduce(1, Math::max);
         String figures = "%-" + width + "s %11s %11s %11s  %s";
         line(text, figures, "figure", "median", "min", "max", "unit");
         for (Measurement f : result.figures()) {
@@ -47,20 +46,26 @@ public final class Report {
         }
         line(text, "");
         String invariants = "%-" + width + "s %11s %11s%s";
-        line(text, invariants, "book", "expected", "actual", "");
+        line(text, invariants, "invariant", "expected", "actual", "");
         for (Invariant b : result.invariants()) {
             line(text, invariants, b.of(), b.expected(), b.actual(), b.holds() ? "" : "  DIFFERS");
         }
         line(text, result.invariantsHold() ? "the books balance" : "the books do NOT balance");
         for (Target target : result.targets()) {
-            line(
-                    text,
-                    "target %s ≤ %s %s: %s, %s",
-                    target.of(),
-                    number(target.limit()),
-                    target.unit(),
-                    number(target.measured()),
-                    target.met() ? "met" : "MISSED");
+            String measured = number(target.measured());
+            if (target.limit() == null) {
+                line(text, "tracked %s: %s %s", target.of(), measured, target.unit());
+            } else {
+                String verdict = target.met() ? "met" : "MISSED";
+                line(
+                        text,
+                        "target %s ≤ %s %s: %s, %s",
+                        target.of(),
+                        number(target.limit()),
+                        target.unit(),
+                        measured,
+                        verdict);
+            }
         }
         return text.toString();
     }
@@ -110,13 +115,27 @@ public final class Report {
         }
     }
 
+    /**
+     * The result in this file.
+     *
+     * @throws IllegalArgumentException naming the file, if it cannot be read or holds no result
+     */
+    public static Result read(Path file) {
+        try {
+            return parse(Files.readString(file));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + ": cannot be read: " + e.getMessage(), e);
+        }
+    }
+
     private static <T> List<T> orNone(@Nullable List<T> list) {
         return list == null ? List.of() : list;
     }
 
     private record Figure(String of, String unit, double median, double min, double max, List<Double> rounds) {}
 
-    private record Verdict(String of, String unit, double limit, double measured, boolean met) {}
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    private record Verdict(String of, String unit, @Nullable Double limit, double measured, boolean met) {}
 
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     private record Document(

@@ -1,21 +1,27 @@
 package io.hereabouts.perf.harness;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * What a figure should be at most.
+ * A figure that should not grow: {@code perf compare} reports it if it does.
  *
  * @param of the figure
- * @param limit the largest value that is still good
+ * @param limit the largest acceptable value; null if the figure is only compared with earlier results
  * @param measured the median over the rounds
  */
-public record Target(String of, String unit, double limit, double measured) {
-
-    /** The target for the median of this figure. */
+public record Target(String of, String unit, @Nullable Double limit, double measured) {
+    /** A limit for the median of this figure. */
     public static Target atMost(double limit, Measurement figure) {
         return new Target(figure.of(), figure.unit(), limit, figure.median());
     }
 
-    /** Whether the measured value is good. Not a number is not. */
+    /** The median of this figure, without a limit. */
+    public static Target tracked(Measurement figure) {
+        return new Target(figure.of(), figure.unit(), null, figure.median());
+    }
+
+    /** Whether the measured value is acceptable. NaN never is. */
     public boolean met() {
-        return measured <= limit;
+        return measured <= (limit == null ? Double.POSITIVE_INFINITY : limit);
     }
 }

@@ -3,23 +3,26 @@ package io.hereabouts.perf.papers;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Graph;
 import io.hereabouts.perf.harness.Interrupts;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.PostgisServer;
-import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.PostgisOptions;
+import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.perf.harness.TemporaryDatabase;
 import io.hereabouts.perf.route.FixedRateRun;
+import io.hereabouts.perf.route.KafkaOptions;
 import io.hereabouts.perf.world.CityCopies;
 import io.hereabouts.perf.world.ResolveCase;
 import io.hereabouts.perf.world.ResolveQuery;
 import io.hereabouts.perf.world.ResolveWorlds;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldUnavailableException;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -29,18 +32,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * Filter time over time, from the first publication of a process that has compiled nothing yet: detectors and roads of
  * Berlin publish, neighborhoods are what intersects areas of the city. First in memory, then in a database; last
  * the same publications go through Kafka and a router.
  */
-public final class BerlinBenchmark {
+@Command(
+        name = "berlin",
+        description = {
+            "Measures the filter time second by second, with detectors and roads of Berlin.",
+            "In a router's index and in a database table; then the same publications go through Kafka and a router."
+        })
+final class BerlinBenchmark extends Benchmark {
 
     private static final int MILLIS = 1_000;
     private static final int DRAWN = 50_000;
@@ -55,49 +66,70 @@ public final class BerlinBenchmark {
             0,
             "");
 
-    private BerlinBenchmark() {}
+    @Mixin
+    private PostgisOptions postgis;
 
-    /**
-     * Measures.
-     *
-     * @param kafka the one to use; empty: one is started
-     * @throws MeasurementException if the data cannot be read, is too little, or a server refuses something
-     */
-    public static Result run(
-            RealParameters parameters, PostgisServer server, Optional<KafkaConnection> kafka, Progress progress)
-            throws MeasurementException, InterruptedException {
-        Result.Builder result = Result.of(parameters.scenario(server));
-        Random random = new Random(parameters.seed());
+    @Mixin
+    private KafkaOptions kafkaOptions;
+
+    @Option(
+            names = "--data",
+            required = true,
+            defaultValue = "${sys:hereabouts.data}",
+            description = "directory with the data of Berlin; default: the system property hereabouts.data")
+    private Path data = Path.of("");
+
+    @Option(names = "--neighborhoods", description = "neighborhoods of one stage")
+    @Range(max = 100_000)
+    private int neighborhoodCount = 1_000;
+
+    @Option(names = "--publishers", description = "entities that publish")
+    @Range(max = 100_000)
+    private int publisherCount = 592;
+
+    @Option(names = "--rate", description = "publications per second")
+    @Range(max = 1_000_000)
+    private int rate = 50_000;
+
+    @Option(names = "--seconds", description = "duration of each mode")
+    @Range(max = 3_600)
+    private int duration = 30;
+
+    @Override
+    protected Map<String, String> parameters() {
+        if (!Files.isDirectory(data)) {
+            throw new IllegalArgumentException("--data " + data + ": no such directory");
+        }
+        return Map.of("city", "Berlin");
+    }
+
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        Random random = new Random(seed);
         try {
-            Map<NeighborhoodId, List<EntityId>> neighborhoods = resolve(parameters, server, random, progress);
-            List<EntityId> publishers = publishers(neighborhoods, parameters.publishers(), random);
+            Map<NeighborhoodId, List<EntityId>> neighborhoods = resolve(random);
+            List<EntityId> publishers = publishers(neighborhoods, publisherCount, random);
             FixedRateRun work = new FixedRateRun(
-                    parameters.seed(),
+                    seed,
                     neighborhoods,
                     IntStream.range(0, DRAWN)
                             .mapToObj(i -> publishers.get(random.nextInt(publishers.size())))
                             .toList(),
-                    parameters.rate(),
-                    parameters.seconds());
-            long equal = lookUp(work, publishers, server, progress, result);
-            result.invariant("publishers with equal answers", parameters.publishers(), equal);
-            work.measure(kafka, progress, result);
+                    rate,
+                    duration);
+            long equal = lookUp(work, publishers, result);
+            result.invariant("publishers with equal answers", publisherCount, equal);
+            work.measure(kafkaOptions.running(), progress, result);
         } catch (SQLException | WorldUnavailableException | UnresolvableException e) {
             Interrupts.check();
-            throw new MeasurementException("real", e);
+            throw new MeasurementException("berlin", e);
         }
-        return result.build();
     }
 
     /** Adds the figures of both modes; for how many publishers they find the same. */
-    private static long lookUp(
-            FixedRateRun work,
-            List<EntityId> publishers,
-            PostgisServer server,
-            Progress progress,
-            Result.Builder result)
+    private long lookUp(FixedRateRun work, List<EntityId> publishers, Result.Builder result)
             throws MeasurementException, InterruptedException, SQLException {
-        try (TemporaryDatabase database = TemporaryDatabase.create(server);
+        try (TemporaryDatabase database = TemporaryDatabase.create(postgis.server());
                 Connection connection = database.connect();
                 IndexMapping index = new IndexMapping(MappingCase.NONE);
                 PairTable table = PairTable.fill(connection, "pair", MappingCase.NONE)) {
@@ -107,8 +139,8 @@ public final class BerlinBenchmark {
                 table.add(each.getKey(), each.getValue());
             }
             TemporaryDatabase.execute(connection, "VACUUM ANALYZE pair");
-            List<PacedLookups.Pace> memory = measure("memory", index, work, progress);
-            report(result, work.rate(), memory, measure("database", table, work, progress));
+            List<PacedLookups.Pace> memory = measure("memory", index, work);
+            report(result, work.rate(), memory, measure("database", table, work));
             long equal = 0;
             for (EntityId publisher : publishers) {
                 equal += Arrays.equals(sorted(index, publisher), sorted(table, publisher)) ? 1 : 0;
@@ -124,21 +156,19 @@ public final class BerlinBenchmark {
     }
 
     /** Neighborhoods that are not empty, with their entities. */
-    private static Map<NeighborhoodId, List<EntityId>> resolve(
-            RealParameters parameters, PostgisServer server, Random random, Progress progress)
+    private Map<NeighborhoodId, List<EntityId>> resolve(Random random)
             throws MeasurementException, InterruptedException, SQLException, WorldUnavailableException,
                     UnresolvableException {
         progress.line("reading the city");
-        List<PhysicalEntity> city =
-                CityCopies.of(parameters.seed(), parameters.data()).one();
+        List<PhysicalEntity> city = CityCopies.of(seed, data).one();
         Map<NeighborhoodId, List<EntityId>> neighborhoods = new LinkedHashMap<>();
-        try (ResolveWorlds worlds = ResolveWorlds.fill(server, city, progress)) {
-            ResolveQuery.Source questions = new ResolveQuery.Source(parameters.seed(), city);
+        try (ResolveWorlds worlds = ResolveWorlds.fill(postgis.server(), city, progress)) {
+            ResolveQuery.Source queries = new ResolveQuery.Source(seed, city);
             progress.line("resolving");
-            while (neighborhoods.size() < parameters.neighborhoods()) {
+            while (neighborhoods.size() < neighborhoodCount) {
                 Interrupts.check();
                 double share = LEAST_SHARE + (MOST_SHARE - LEAST_SHARE) * random.nextDouble();
-                List<EntityId> of = worlds.memory().resolve(questions.next(IN_AN_AREA, share)).stream()
+                List<EntityId> of = worlds.memory().resolve(queries.next(IN_AN_AREA, share)).stream()
                         .map(id -> EntityId.of(String.valueOf(id)))
                         .toList();
                 if (!of.isEmpty()) {
@@ -164,8 +194,7 @@ public final class BerlinBenchmark {
     }
 
     /** Second by second. */
-    private static List<PacedLookups.Pace> measure(
-            String mode, FilterMapping mapping, FixedRateRun work, Progress progress)
+    private List<PacedLookups.Pace> measure(String mode, FilterMapping mapping, FixedRateRun work)
             throws SQLException, InterruptedException {
         progress.line(mode + ": " + work.seconds() + " s");
         List<PacedLookups.Pace> paces = new ArrayList<>();
@@ -210,19 +239,17 @@ public final class BerlinBenchmark {
 
     /** Adds filter time and rate of a mode; the filter time. */
     private static Measurement figures(Result.Builder result, String mode, int due, List<PacedLookups.Pace> seconds) {
-        Measurement micros = new Measurement(
-                "filter time, " + mode,
-                "µs",
-                seconds.stream().map(PacedLookups.Pace::micros).toList());
+        Measurement micros = Measurement.each("filter time, " + mode, "µs", seconds, PacedLookups.Pace::micros);
         result.figure(micros)
                 .figure(new Measurement(
                         "filter time, " + mode + ", first second",
                         "µs",
                         micros.rounds().subList(0, 1)))
-                .figure(new Measurement(
+                .figure(Measurement.each(
                         String.format(Locale.ROOT, "rate, %s, of %,d/s", mode, due),
                         "publications/s",
-                        seconds.stream().map(PacedLookups.Pace::perSecond).toList()));
+                        seconds,
+                        PacedLookups.Pace::perSecond));
         return micros;
     }
 }

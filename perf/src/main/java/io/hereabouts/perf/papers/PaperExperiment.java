@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  *
  * @see FilterMapping
  */
-public enum PaperExperiment {
+enum PaperExperiment {
     RATE("filter time", "publications/s"),
     SUBSCRIPTIONS("filter time", "subscriptions"),
     SIZE("filter time", "entities of a filter"),
@@ -34,12 +34,12 @@ public enum PaperExperiment {
     }
 
     /** As on the command line. */
-    public String id() {
+    String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** @throws IllegalArgumentException naming those that there are */
-    public static PaperExperiment of(String id) {
+    static PaperExperiment of(String id) {
         return Arrays.stream(values())
                 .filter(experiment -> experiment.id().equals(id))
                 .findFirst()

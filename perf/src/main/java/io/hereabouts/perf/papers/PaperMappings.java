@@ -31,38 +31,38 @@ final class PaperMappings {
     private static final int CHECKS = 100;
     private static final int MIN_ADDS = 3;
 
-    private final PaperParameters parameters;
+    private final PaperRounds plan;
     private final Connection connection;
     private final Progress progress;
 
-    PaperMappings(PaperParameters parameters, Connection connection, Progress progress) {
-        this.parameters = parameters;
+    PaperMappings(PaperRounds plan, Connection connection, Progress progress) {
+        this.plan = plan;
         this.connection = connection;
         this.progress = progress;
     }
 
     List<PaperPoint> measure(PaperExperiment experiment, List<Integer> xs) throws SQLException, InterruptedException {
-        List<Place> places = new ArrayList<>();
+        List<Trial> trials = new ArrayList<>();
         for (int x : xs) {
-            places.add(place(experiment, x));
+            trials.add(trial(experiment, x));
         }
-        for (int r = 0; r <= parameters.rounds(); r++) {
-            progress.line(parameters.round(experiment, r));
-            for (Place place : places) {
+        for (int r = 0; r <= plan.rounds(); r++) {
+            progress.line(plan.round(experiment, r));
+            for (Trial trial : trials) {
                 Interrupts.check();
-                place.round();
+                trial.round();
             }
         }
         List<PaperPoint> points = new ArrayList<>();
-        for (Place place : places) {
-            points.add(place.point());
+        for (Trial trial : trials) {
+            points.add(trial.point());
             // after a failure the table goes with its database
-            place.filled().table().close();
+            trial.filled().table().close();
         }
         return points;
     }
 
-    private Place place(PaperExperiment experiment, int x) throws SQLException, InterruptedException {
+    private Trial trial(PaperExperiment experiment, int x) throws SQLException, InterruptedException {
         return switch (experiment) {
             case RATE -> new Lookups(fill(x, NEIGHBORHOODS, ENTITIES), x);
             case SUBSCRIPTIONS -> new Lookups(fill(x, x, ENTITIES_OF_MANY), RATE);
@@ -87,7 +87,7 @@ final class PaperMappings {
     private record Filled(int x, MappingCase shape, IndexMapping index, PairTable table) {}
 
     /** What is measured at one x. */
-    private interface Place {
+    private interface Trial {
         Filled filled();
 
         /** Measures both modes once more; the first time is the warm-up. */
@@ -97,10 +97,10 @@ final class PaperMappings {
     }
 
     /** Looks up random entities at a rate. */
-    private final class Lookups implements Place {
+    private final class Lookups implements Trial {
         private final Filled filled;
         private final int rate;
-        private final Random random = new Random(parameters.seed());
+        private final Random random = new Random(plan.seed());
         private final List<PacedLookups.Pace> memory = new ArrayList<>();
         private final List<PacedLookups.Pace> database = new ArrayList<>();
 
@@ -117,8 +117,8 @@ final class PaperMappings {
         @Override
         public void round() throws SQLException {
             List<EntityId> entities = draw(DRAWN);
-            memory.add(PacedLookups.run(filled.index(), entities, rate, parameters.millis()));
-            database.add(PacedLookups.run(filled.table(), entities, rate, parameters.millis()));
+            memory.add(PacedLookups.run(filled.index(), entities, rate, plan.millis()));
+            database.add(PacedLookups.run(filled.table(), entities, rate, plan.millis()));
         }
 
         @Override
@@ -146,9 +146,9 @@ final class PaperMappings {
     }
 
     /** Adds one filter more, and removes it again, which is not measured: what is there stays as much. */
-    private final class Adds implements Place {
+    private final class Adds implements Trial {
         private final Filled filled;
-        private final Random random = new Random(parameters.seed());
+        private final Random random = new Random(plan.seed());
         private final List<Double> memory = new ArrayList<>();
         private final List<Double> database = new ArrayList<>();
         private int added;
@@ -179,7 +179,7 @@ final class PaperMappings {
         private double micros(FilterMapping mapping) throws SQLException {
             MappingCase shape = filled.shape();
             Histogram nanos = new Histogram(3);
-            long end = System.nanoTime() + parameters.millis() * 1_000_000L;
+            long end = System.nanoTime() + plan.millis() * 1_000_000L;
             for (int i = 0; i < MIN_ADDS || System.nanoTime() < end; i++) {
                 NeighborhoodId neighborhood = MappingCase.neighborhood(shape.neighborhoods() + added++);
                 List<EntityId> entities = shape.entitiesOf(random.nextInt(shape.neighborhoods()));

@@ -17,20 +17,19 @@ import java.util.stream.IntStream;
 /** Resolution times of the world in memory and of the one in PostGIS, which take turns. */
 final class PaperResolutions {
 
-    private static final int MIN_QUESTIONS = 3;
+    private static final int MIN_QUERIES = 3;
     private static final double THOUSANDTH = 0.001;
     private static final double SHARE_OF_STAGES = 0.05;
 
-    private final PaperParameters parameters;
+    private final PaperRounds plan;
     private final ResolveWorlds worlds;
-    private final ResolveQuery.Source questions;
+    private final ResolveQuery.Source queries;
     private final Progress progress;
 
-    PaperResolutions(
-            PaperParameters parameters, ResolveWorlds worlds, ResolveQuery.Source questions, Progress progress) {
-        this.parameters = parameters;
+    PaperResolutions(PaperRounds plan, ResolveWorlds worlds, ResolveQuery.Source queries, Progress progress) {
+        this.plan = plan;
         this.worlds = worlds;
-        this.questions = questions;
+        this.queries = queries;
         this.progress = progress;
     }
 
@@ -39,8 +38,8 @@ final class PaperResolutions {
             throws SQLException, WorldUnavailableException, UnresolvableException, InterruptedException {
         List<List<ResolveRound>> rounds = new ArrayList<>();
         xs.forEach(x -> rounds.add(new ArrayList<>()));
-        for (int r = 0; r <= parameters.rounds(); r++) {
-            progress.line(parameters.round(experiment, r));
+        for (int r = 0; r <= plan.rounds(); r++) {
+            progress.line(plan.round(experiment, r));
             for (int i = 0; i < xs.size(); i++) {
                 rounds.get(i).add(round(experiment, xs.get(i)));
             }
@@ -53,7 +52,7 @@ final class PaperResolutions {
                     xs.get(i),
                     mode(counted, 0),
                     mode(counted, 1),
-                    all.stream().mapToLong(ResolveRound::questions).sum(),
+                    all.stream().mapToLong(ResolveRound::queries).sum(),
                     all.stream().mapToLong(round -> round.equalAnswers(1)).sum()));
         }
         return points;
@@ -70,10 +69,10 @@ final class PaperResolutions {
         ResolveCase shape = stages ? stages(x) : scope();
         double share = stages ? SHARE_OF_STAGES : x * THOUSANDTH;
         ResolveRound round = new ResolveRound(List.of(worlds.memory(), worlds.postgis()));
-        long end = System.nanoTime() + 2L * parameters.millis() * 1_000_000;
-        for (int i = 0; i < MIN_QUESTIONS || System.nanoTime() < end; i++) {
+        long end = System.nanoTime() + 2L * plan.millis() * 1_000_000;
+        for (int i = 0; i < MIN_QUERIES || System.nanoTime() < end; i++) {
             Interrupts.check();
-            round.ask(questions.next(shape, share));
+            round.run(queries.next(shape, share));
         }
         return round;
     }

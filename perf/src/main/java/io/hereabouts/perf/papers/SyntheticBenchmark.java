@@ -1,12 +1,13 @@
 package io.hereabouts.perf.papers;
 
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Graph;
 import io.hereabouts.perf.harness.Interrupts;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.PostgisServer;
-import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.PostgisOptions;
+import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.perf.harness.TemporaryDatabase;
@@ -20,98 +21,134 @@ import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * The experiments of the paper, in memory and in the database, with what must come out as targets: the growth of either
  * mode, and that memory is the faster one everywhere.
  */
-public final class SyntheticBenchmark {
+@Command(
+        name = "synthetic",
+        description = {
+            "Repeats the experiments of the paper on synthetic data, in memory and in a database.",
+            "Exit code 1 if a curve has an unexpected shape, or memory is not faster everywhere."
+        })
+final class SyntheticBenchmark extends Benchmark {
+    private static final String ALL = "all";
 
     private static final String UNIT = "µs";
     private static final Set<PaperExperiment> OF_RESOLUTION = EnumSet.of(PaperExperiment.STAGES, PaperExperiment.SCOPE);
 
-    private final PaperParameters parameters;
-    private final Progress progress;
-    private final Result.Builder result;
+    @Mixin
+    private PostgisOptions postgis;
 
-    private SyntheticBenchmark(PaperParameters parameters, Progress progress, Result.Builder result) {
-        this.parameters = parameters;
-        this.progress = progress;
-        this.result = result;
+    @Parameters(
+            paramLabel = "EXPERIMENT",
+            description = "rate, subscriptions, size, add-size, add-count, stages, scope")
+    private List<String> names = List.of(ALL);
+
+    @Option(names = "--rounds", description = "rounds after the warm-up")
+    @Range(min = 2, max = 100)
+    private int rounds = 5;
+
+    @Option(names = "--millis", description = "duration of each mode in a round")
+    @Range(min = 10, max = 600_000)
+    private int millis = 500;
+
+    @Option(names = "--most", description = "upper end of the varied count; a million needs -Xmx4g")
+    @Range(min = 100, max = 1_000_000)
+    private int most = 1_000_000;
+
+    @Option(names = "--entities", description = "entities of the world, for stages and scope")
+    @Range(min = 1_000, max = 2_000_000)
+    private int worldSize = 100_000;
+
+    private List<PaperExperiment> chosen() {
+        return names.contains(ALL)
+                ? List.of(PaperExperiment.values())
+                : names.stream().map(PaperExperiment::of).toList();
     }
 
-    /**
-     * Measures.
-     *
-     * @throws MeasurementException if the server refuses something
-     */
-    public static Result run(PaperParameters parameters, PostgisServer server, Progress progress)
-            throws MeasurementException, InterruptedException {
-        Result.Builder result = Result.of(parameters.scenario(server));
-        SyntheticBenchmark benchmark = new SyntheticBenchmark(parameters, progress, result);
+    @Override
+    protected Map<String, String> parameters() {
+        return Map.of(
+                "experiments",
+                commaSeparated(chosen().stream().map(PaperExperiment::id).toList()));
+    }
+
+    @Override
+    protected boolean accepts(Result result) {
+        return result.meetsTargets();
+    }
+
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        PaperRounds plan = new PaperRounds(seed, rounds, millis);
         try {
-            benchmark.mappings(server);
-            benchmark.resolutions(server);
+            mappings(plan, result);
+            resolutions(plan, result);
         } catch (SQLException | WorldUnavailableException | UnresolvableException e) {
             Interrupts.check();
             throw new MeasurementException("paper", e);
         }
-        return result.build();
     }
 
-    private void mappings(PostgisServer server) throws MeasurementException, SQLException, InterruptedException {
-        List<PaperExperiment> experiments = parameters.experiments().stream()
-                .filter(e -> !OF_RESOLUTION.contains(e))
-                .toList();
+    private void mappings(PaperRounds plan, Result.Builder result)
+            throws MeasurementException, SQLException, InterruptedException {
+        List<PaperExperiment> experiments =
+                chosen().stream().filter(e -> !OF_RESOLUTION.contains(e)).toList();
         if (experiments.isEmpty()) {
             return;
         }
-        try (TemporaryDatabase database = TemporaryDatabase.create(server);
+        try (TemporaryDatabase database = TemporaryDatabase.create(postgis.server());
                 Connection connection = database.connect()) {
-            PaperMappings mappings = new PaperMappings(parameters, connection, progress);
+            PaperMappings mappings = new PaperMappings(plan, connection, progress);
             for (PaperExperiment experiment : experiments) {
-                report(experiment, mappings.measure(experiment, experiment.xs(parameters.most())));
+                report(result, experiment, mappings.measure(experiment, experiment.xs(most)));
             }
         }
     }
 
-    private void resolutions(PostgisServer server)
+    private void resolutions(PaperRounds plan, Result.Builder result)
             throws MeasurementException, SQLException, WorldUnavailableException, UnresolvableException,
                     InterruptedException {
-        List<PaperExperiment> experiments = parameters.experiments().stream()
-                .filter(OF_RESOLUTION::contains)
-                .toList();
+        List<PaperExperiment> experiments =
+                chosen().stream().filter(OF_RESOLUTION::contains).toList();
         if (experiments.isEmpty()) {
             return;
         }
-        List<PhysicalEntity> entities = CityCopies.of(parameters.seed(), null).entities(parameters.entities());
-        try (ResolveWorlds worlds = ResolveWorlds.fill(server, entities, progress)) {
-            PaperResolutions resolutions = new PaperResolutions(
-                    parameters, worlds, new ResolveQuery.Source(parameters.seed(), entities), progress);
+        List<PhysicalEntity> entities = CityCopies.of(seed, null).entities(worldSize);
+        try (ResolveWorlds worlds = ResolveWorlds.fill(postgis.server(), entities, progress)) {
+            PaperResolutions resolutions =
+                    new PaperResolutions(plan, worlds, new ResolveQuery.Source(seed, entities), progress);
             for (PaperExperiment experiment : experiments) {
-                report(experiment, resolutions.measure(experiment, experiment.xs(parameters.most())));
+                report(result, experiment, resolutions.measure(experiment, experiment.xs(most)));
             }
         }
     }
 
-    private void report(PaperExperiment experiment, List<PaperPoint> points) {
+    private static void report(Result.Builder result, PaperExperiment experiment, List<PaperPoint> points) {
         int notSlower = 0;
         for (PaperPoint point : points) {
             String name = String.format(Locale.ROOT, "%s, %,.0f %s", experiment.id(), point.x(), experiment.of());
-            Measurement memory = figures(name + ": memory", point.memory());
-            Measurement database = figures(name + ": database", point.database());
+            Measurement memory = figures(result, name + ": memory", point.memory());
+            Measurement database = figures(result, name + ": database", point.database());
             Measurement ratio = Measurement.ratio(name + ": database ÷ memory", database, memory);
             result.figure(ratio);
             result.invariant(name + ": right answers", point.checks(), point.right());
             notSlower += ratio.median() > 1 ? 0 : 1;
         }
-        growth(experiment, "memory", points, PaperPoint::memory);
-        growth(experiment, "database", points, PaperPoint::database);
-        result.target(
-                new Target(experiment.id() + ": places where the database is not the slower", "places", 0, notSlower));
+        growth(result, experiment, "memory", points, PaperPoint::memory);
+        growth(result, experiment, "database", points, PaperPoint::database);
+        result.target(new Target(
+                experiment.id() + ": points where the database is not the slower", "points", 0.0, notSlower));
         result.graph(new Graph(
                 experiment.id(),
                 experiment.what(),
@@ -123,7 +160,7 @@ public final class SyntheticBenchmark {
     }
 
     /** Adds the times, the rate beside the one that was due, and whether it is less. */
-    private Measurement figures(String name, PaperPoint.Mode mode) {
+    private static Measurement figures(Result.Builder result, String name, PaperPoint.Mode mode) {
         Measurement micros = new Measurement(name, UNIT, mode.micros());
         result.figure(micros);
         if (mode.due() > 0) {
@@ -138,7 +175,8 @@ public final class SyntheticBenchmark {
     }
 
     /** Says which curve it is, and makes a target of that it is one of those that it must be. */
-    private void growth(
+    private static void growth(
+            Result.Builder result,
             PaperExperiment experiment,
             String mode,
             List<PaperPoint> points,
@@ -159,7 +197,7 @@ public final class SyntheticBenchmark {
         result.target(new Target(
                 experiment.id() + ", " + mode + ": curves other than " + expected,
                 "curves",
-                0,
+                0.0,
                 experiment.expected().contains(fit.shape()) ? 0 : 1));
     }
 

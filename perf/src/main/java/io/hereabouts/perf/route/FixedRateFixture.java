@@ -8,8 +8,6 @@ import io.hereabouts.perf.harness.MachineUsage;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.router.RouterConfig;
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -17,16 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -36,21 +30,17 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class FixedRateFixture implements AutoCloseable {
 
-    /** A router that is no further behind than this holds the rate. */
-    static final double MOST_SECONDS_BEHIND = 1;
-
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final EdgeId EDGE = EdgeId.of("edge-0");
     private static final TopicFilter EVERYTHING = TopicFilter.parse("#");
 
-    private final KafkaConnection kafka;
+    private final KafkaFixture kafka;
     private final TopicCatalogue topics;
     private final TopicPartition deliveries;
-    private final Producer<byte[], byte[]> producer;
+
     private final Consumer<byte[], byte[]> consumer;
-    private final InputWriter sender;
-    private final FilterSender filters;
+    private final InputWriter inputs;
 
     /**
      * About a second of a router's work.
@@ -113,17 +103,12 @@ final class FixedRateFixture implements AutoCloseable {
         }
     }
 
-    private FixedRateFixture(KafkaConnection kafka, TopicCatalogue topics) {
+    private FixedRateFixture(KafkaFixture kafka, TopicCatalogue topics) {
         this.kafka = kafka;
         this.topics = topics;
         this.deliveries = new TopicPartition(topics.deliveries(EDGE), 0);
-        Map<String, Object> settings = kafka.producer("perf-load");
-        settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
-        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 128L << 20);
-        this.producer = new KafkaProducer<>(settings);
-        this.consumer = new KafkaConsumer<>(kafka.consumer("perf-ends"));
-        this.sender = new InputWriter(producer);
-        this.filters = new FilterSender(topics, sender);
+        this.consumer = new KafkaConsumer<>(kafka.connection().consumer("perf-ends"));
+        this.inputs = new InputWriter(kafka.connection(), topics);
     }
 
     /**
@@ -133,13 +118,12 @@ final class FixedRateFixture implements AutoCloseable {
      */
     static FixedRateFixture create(KafkaFixture kafka, String id, int partitions)
             throws ExecutionException, InterruptedException {
-        TopicCatalogue topics =
-                new TopicCatalogue(kafka.prefix() + id + ".", partitions, (short) 1, Duration.ofDays(1));
+        TopicCatalogue topics = kafka.topics(id, partitions);
         try (TopicAdmin admin = new TopicAdmin(kafka.connection(), topics)) {
             admin.create(Stream.concat(topics.fixed().stream(), Stream.of(topics.deliveriesOf(EDGE)))
                     .toList());
         }
-        return new FixedRateFixture(kafka.connection(), topics);
+        return new FixedRateFixture(kafka, topics);
     }
 
     /** The Kafka partition that the edge's deliveries go to. */
@@ -149,37 +133,21 @@ final class FixedRateFixture implements AutoCloseable {
 
     /** @param name of the consumer group, after the prefix of the Kafka topics */
     RouterConfig config(String name) {
-        return RouterConfig.builder(kafka, topics)
-                .applicationId(topics.prefix() + name)
-                .build();
+        return kafka.router(topics, name);
     }
 
-    /** Adds a neighborhood; Kafka has it after {@link #flush}. */
+    /** Adds a neighborhood; Kafka has it after {@link InputWriter#flush}. */
     void add(NeighborhoodId id, List<EntityId> entities) {
-        filters.send(id, entities, EVERYTHING, List.of(EDGE));
+        inputs.neighborhood(id, entities, EVERYTHING, List.of(EDGE));
     }
 
-    void flush() {
-        sender.flush();
-    }
-
-    /** A publication that can be sent again and again. */
-    ProducerRecord<byte[], byte[]> publication(EntityId entity, String topic, byte[] payload) {
-        return new ProducerRecord<>(
-                topics.publications(),
-                Partitions.partitionOf(entity, topics.partitions()),
-                entity.bytes(),
-                FramedPublication.of(topic, payload));
-    }
-
-    /** Begins to send these publications in turn, {@code rate} a second. */
-    FixedRateLoad offer(List<ProducerRecord<byte[], byte[]>> publications, int rate) {
-        return FixedRateLoad.start(producer, publications, rate);
+    InputWriter inputs() {
+        return inputs;
     }
 
     /** Starts a router in a new group, and returns when it has said Applied for each interest. */
     Candidate startRouter(String name, SimpleMeterRegistry registry) throws InterruptedException, MeasurementException {
-        long answered = end() + filters.interests();
+        long answered = end() + inputs.interests();
         Candidate router = RouterCandidate.start(config(name), registry);
         try {
             awaitEnd(answered, router, "interests are applied");
@@ -204,7 +172,7 @@ final class FixedRateFixture implements AutoCloseable {
             Progress progress)
             throws InterruptedException, MeasurementException {
         long from = end();
-        FixedRateLoad load = offer(publications, rate);
+        FixedRateLoad load = inputs.sendAtRate(publications, rate);
         List<Second> watched = new ArrayList<>();
         try (load) {
             TimeUnit.SECONDS.sleep(warmUp);
@@ -276,7 +244,7 @@ final class FixedRateFixture implements AutoCloseable {
     public void close() {
         // an interrupted client would not close
         boolean interrupted = Thread.interrupted();
-        producer.close(Duration.ZERO);
+        inputs.close();
         consumer.close();
         if (interrupted) {
             Thread.currentThread().interrupt();

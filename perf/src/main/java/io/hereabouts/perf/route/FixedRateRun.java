@@ -37,6 +37,7 @@ public record FixedRateRun(
 
     private static final int PARTITIONS = 12;
     private static final int PAYLOAD_BYTES = 128;
+    private static final double MAX_LAG_SECONDS = 1;
 
     /**
      * Measures, and adds figures, a target, books and a graph.
@@ -49,7 +50,7 @@ public record FixedRateRun(
         KafkaFixture.run("router", running, progress, kafka -> {
             try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "routed", PARTITIONS)) {
                 neighborhoods.forEach(fixture::add);
-                fixture.flush();
+                fixture.inputs().flush();
                 FixedRateFixture.Held held = hold(fixture, progress);
                 report(held, result);
                 invariant(fixture, held, result);
@@ -61,7 +62,7 @@ public record FixedRateRun(
             throws MeasurementException, InterruptedException {
         Random random = new Random(seed);
         List<ProducerRecord<byte[], byte[]>> publications = publishers.stream()
-                .map(entity -> fixture.publication(entity, "perf/state/" + entity, payload(random)))
+                .map(entity -> fixture.inputs().publication(entity, "perf/state/" + entity, PAYLOAD_BYTES, random))
                 .toList();
         try (Candidate router = fixture.startRouter("router", new SimpleMeterRegistry())) {
             progress.line("router: " + seconds + " s");
@@ -69,15 +70,8 @@ public record FixedRateRun(
         }
     }
 
-    private static byte[] payload(Random random) {
-        byte[] payload = new byte[PAYLOAD_BYTES];
-        random.nextBytes(payload);
-        return payload;
-    }
-
     private void report(FixedRateFixture.Held held, Result.Builder result) {
-        Measurement atTheEnd =
-                new Measurement("router: seconds behind, last tenth", "s", List.of(held.behindInLastTenth()));
+        Measurement atTheEnd = Measurement.single("router: seconds behind, last tenth", "s", held.behindInLastTenth());
         List<Double> routed = held.seconds().stream()
                 .map(second -> 1e9 * second.routed() / second.nanos())
                 .toList();
@@ -85,10 +79,10 @@ public record FixedRateRun(
                 IntStream.rangeClosed(1, seconds).mapToObj(s -> (double) s).toList();
         result.figure(new Measurement(
                         String.format(Locale.ROOT, "rate, router, of %,d/s", rate), "publications/s", routed))
-                .figure(new Measurement("router: CPU a publication", "µs", List.of(held.cpuMicros())))
+                .figure(Measurement.single("router: CPU a publication", "µs", held.cpuMicros()))
                 .figure(new Measurement("router: seconds behind", "s", held.behind()))
                 .figure(atTheEnd)
-                .target(Target.atMost(FixedRateFixture.MOST_SECONDS_BEHIND, atTheEnd))
+                .target(Target.atMost(MAX_LAG_SECONDS, atTheEnd))
                 .graph(new Graph(
                         "router",
                         "publications through Kafka and a router",

@@ -18,7 +18,7 @@ final class IdentityTopology {
 
     private IdentityTopology() {}
 
-    static StreamsCandidate start(RouterConfig config, String output) {
+    static Candidate start(RouterConfig config, String output) {
         LongAdder processed = new LongAdder();
         ByteArrayDeserializer in = new ByteArrayDeserializer();
         ByteArraySerializer out = new ByteArraySerializer();

@@ -4,7 +4,9 @@ import io.hereabouts.perf.harness.ChildProcess;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.TempDirectory;
+import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +75,18 @@ record KafkaFixture(KafkaConnection connection, String prefix) {
         } finally {
             kafka.clear();
         }
+    }
+
+    /** The Kafka topics of one part of the benchmark. */
+    TopicCatalogue topics(String id, int partitions) {
+        return new TopicCatalogue(prefix + id + ".", partitions, (short) 1, Duration.ofDays(1));
+    }
+
+    /** The settings of a router on these Kafka topics, in a consumer group of this name. */
+    RouterConfig router(TopicCatalogue topics, String name) {
+        return RouterConfig.builder(connection, topics)
+                .applicationId(topics.prefix() + name)
+                .build();
     }
 
     /** Removes the Kafka topics; Kafka forgets groups without members and offsets by itself. */

@@ -1,7 +1,6 @@
 package io.hereabouts.perf.route;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -35,9 +34,9 @@ final class LargeIndex {
     static LargeIndex write(FixedRateFixture fixture, long seed, int neighborhoods, int size, int entities) {
         LargeIndex index = new LargeIndex(fixture, seed);
         for (int n = 0; n < neighborhoods; n++) {
-            fixture.add(NeighborhoodId.ofCanonical("perf " + n), index.draw(size, entities));
+            fixture.add(RouteInputs.neighborhood(n), index.draw(size, entities));
         }
-        fixture.flush();
+        fixture.inputs().flush();
         return index;
     }
 
@@ -47,11 +46,7 @@ final class LargeIndex {
                 .limit(size)
                 .toArray();
         Arrays.stream(drawn).forEach(covered::set);
-        return Arrays.stream(drawn).mapToObj(LargeIndex::entity).toList();
-    }
-
-    private static EntityId entity(int number) {
-        return EntityId.of("perf/entity/" + number);
+        return Arrays.stream(drawn).mapToObj(RouteInputs::entity).toList();
     }
 
     /** Publications of some of the entities, each ready to be sent again and again. */
@@ -60,9 +55,8 @@ final class LargeIndex {
         List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int e = candidates[random.nextInt(candidates.length)];
-            byte[] payload = new byte[payloadBytes];
-            random.nextBytes(payload);
-            records.add(fixture.publication(entity(e), "perf/state/" + e % TOPIC_NAMES, payload));
+            records.add(fixture.inputs()
+                    .publication(RouteInputs.entity(e), "perf/state/" + e % TOPIC_NAMES, payloadBytes, random));
         }
         return records;
     }

@@ -4,7 +4,6 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.router.RouterConfig;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
@@ -35,11 +34,11 @@ final class RouteFixture implements AutoCloseable {
     private static final EdgeId TABLE = EdgeId.of("table");
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final RouteParameters parameters;
+    private final RouteWorkload workload;
     private final RouteCase shape;
-    private final KafkaConnection kafka;
+    private final KafkaFixture kafka;
     private final TopicCatalogue topics;
-    private final RouteInputs inputs;
+
     private final Admin admin;
     private final Consumer<byte[], byte[]> consumer;
     private final RouteAudit audit;
@@ -48,55 +47,38 @@ final class RouteFixture implements AutoCloseable {
     private int identityRuns;
     private int tableRuns;
 
-    private RouteFixture(RouteParameters parameters, RouteCase shape, String id, KafkaFixture kafka) {
-        this.parameters = parameters;
+    private RouteFixture(RouteWorkload workload, RouteCase shape, KafkaFixture kafka) {
+        this.workload = workload;
         this.shape = shape;
-        this.kafka = kafka.connection();
-        this.topics =
-                new TopicCatalogue(kafka.prefix() + id + ".", parameters.partitions(), (short) 1, Duration.ofDays(1));
-        this.inputs = new RouteInputs(parameters, shape, topics);
+        this.kafka = kafka;
+        this.topics = kafka.topics(shape.id(), workload.partitions());
         this.audit = new RouteAudit(entity -> shape.neighborhoodsOfEntity());
-        this.records = shape.records(parameters.records());
-        this.admin = Admin.create(this.kafka.base("perf-admin"));
-        this.consumer = new KafkaConsumer<>(this.kafka.consumer("perf-audit"));
+        this.records = shape.records(workload.records());
+        this.admin = Admin.create(kafka.connection().base("perf-admin"));
+        this.consumer = new KafkaConsumer<>(kafka.connection().consumer("perf-audit"));
     }
 
     /**
      * Creates the Kafka topics and writes filters and publications.
      *
-     * @param id part of the names of the Kafka topics
+     * @param withSets also the sets that {@link #table} joins with, first: they must be older than the publications
      */
-    static RouteFixture write(RouteParameters parameters, RouteCase shape, String id, KafkaFixture kafka)
+    static RouteFixture write(RouteWorkload workload, RouteCase shape, KafkaFixture kafka, boolean withSets)
             throws InterruptedException, ExecutionException {
-        return write(parameters, shape, id, kafka, false);
-    }
-
-    /** The same, with the sets that {@link #table} joins with: older than publications, or none of those would find any. */
-    static RouteFixture writeWithSets(RouteParameters parameters, RouteCase shape, KafkaFixture kafka)
-            throws InterruptedException, ExecutionException {
-        return write(parameters, shape, shape.id(), kafka, true);
-    }
-
-    private static RouteFixture write(
-            RouteParameters parameters, RouteCase shape, String id, KafkaFixture kafka, boolean withSets)
-            throws InterruptedException, ExecutionException {
-        RouteFixture fixture = new RouteFixture(parameters, shape, id, kafka);
-        try (TopicAdmin topicAdmin = new TopicAdmin(fixture.kafka, fixture.topics)) {
+        RouteFixture fixture = new RouteFixture(workload, shape, kafka);
+        try (TopicAdmin topicAdmin = new TopicAdmin(kafka.connection(), fixture.topics);
+                InputWriter out = new InputWriter(kafka.connection(), fixture.topics)) {
             topicAdmin.create(fixture.specs().toList());
+            RouteInputs inputs = new RouteInputs(workload, shape, out);
             if (withSets) {
-                fixture.inputs.writeSets(fixture.kafka, fixture.sets());
+                inputs.writeSets(fixture.sets());
             }
-            fixture.inputs.write(fixture.kafka);
+            inputs.write();
             return fixture;
         } catch (RuntimeException | InterruptedException | ExecutionException e) {
             fixture.close();
             throw e;
         }
-    }
-
-    /** Publications that a contender reads. */
-    int records() {
-        return records;
     }
 
     /** One run of the router. */
@@ -108,7 +90,7 @@ final class RouteFixture implements AutoCloseable {
         Map<TopicPartition, Long> end = new HashMap<>();
         long written = shape.matches() ? records : 0;
         begin.forEach((partition, offset) -> end.put(partition, offset + written));
-        RouterConfig config = config("router-" + routerRuns++);
+        RouterConfig config = kafka.router(topics, "router-" + routerRuns++);
         loadFirst(config);
         RouteRound figures;
         try (Candidate router = RouterCandidate.start(config)) {
@@ -123,9 +105,10 @@ final class RouteFixture implements AutoCloseable {
         TopicPartition output = new TopicPartition(topics.deliveries(IDENTITY), 0);
         long begin = consumer.endOffsets(List.of(output)).getOrDefault(output, 0L);
         // it also copies the probe of each partition
-        long all = records + (long) parameters.partitions();
+        long all = records + (long) workload.partitions();
         RouteRound figures;
-        try (Candidate identity = IdentityTopology.start(config("identity-" + identityRuns++), output.topic())) {
+        try (Candidate identity =
+                IdentityTopology.start(kafka.router(topics, "identity-" + identityRuns++), output.topic())) {
             figures = RouteRound.measure(identity, all, Map.of(output, begin + all), consumer);
         }
         audit.identity(consumer, output, begin);
@@ -137,7 +120,8 @@ final class RouteFixture implements AutoCloseable {
         TopicPartition output = new TopicPartition(topics.deliveries(TABLE), 0);
         long begin = consumer.endOffsets(List.of(output)).getOrDefault(output, 0L);
         RouteRound figures;
-        try (Candidate table = TableTopology.start(config("table-" + tableRuns++), sets(), output.topic())) {
+        try (Candidate table =
+                TableTopology.start(kafka.router(topics, "table-" + tableRuns++), sets(), output.topic())) {
             figures = RouteRound.measure(table, records, Map.of(output, begin + records), consumer);
         }
         audit.table(consumer, output, begin);
@@ -149,7 +133,7 @@ final class RouteFixture implements AutoCloseable {
      * otherwise it would load them, and read and answer them all again while publications are measured.
      */
     private void loadFirst(RouterConfig config) throws InterruptedException, ExecutionException {
-        List<TopicPartition> partitions = IntStream.range(0, parameters.partitions())
+        List<TopicPartition> partitions = IntStream.range(0, workload.partitions())
                 .mapToObj(p -> new TopicPartition(topics.filters(), p))
                 .toList();
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
@@ -200,19 +184,13 @@ final class RouteFixture implements AutoCloseable {
         return topics.prefix() + "sets";
     }
 
-    private RouterConfig config(String name) {
-        return RouterConfig.builder(kafka, topics)
-                .applicationId(topics.prefix() + name)
-                .build();
-    }
-
     private Stream<TopicSpec> specs() {
         return Stream.concat(
                         Stream.concat(
                                 topics.fixed().stream(),
                                 Stream.of(new TopicSpec(
                                         sets(),
-                                        parameters.partitions(),
+                                        workload.partitions(),
                                         Map.of(
                                                 TopicConfig.CLEANUP_POLICY_CONFIG,
                                                 TopicConfig.CLEANUP_POLICY_COMPACT)))),

@@ -63,7 +63,7 @@ record RouteRound(double cpuMicros, double recordsPerSecond) {
      * How many times what the second takes the first one takes, round by round.
      *
      * @param cpu time of the stream threads for a record
-     * @param time of the day for a record: the inverse of the rate
+     * @param time wall-clock time per record: the inverse of the rate
      */
     record Ratios(Measurement cpu, Measurement time) {}
 
@@ -87,7 +87,7 @@ record RouteRound(double cpuMicros, double recordsPerSecond) {
                     Locale.ROOT,
                     "%s: %s, %s %.2f µs, %s %.2f µs",
                     shape,
-                    round == 0 ? "warm-up" : "round " + round + " of " + rounds,
+                    Progress.round(round, rounds),
                     first,
                     a.get(round).cpuMicros(),
                     second,
@@ -119,18 +119,12 @@ record RouteRound(double cpuMicros, double recordsPerSecond) {
 
     /** CPU time of a record, round by round. */
     static Measurement cpu(String of, List<RouteRound> rounds) {
-        return new Measurement(
-                of + " CPU a record",
-                "µs",
-                rounds.stream().map(RouteRound::cpuMicros).toList());
+        return Measurement.each(of + " CPU a record", "µs", rounds, RouteRound::cpuMicros);
     }
 
     /** Records a second, round by round. */
     static Measurement rate(String of, List<RouteRound> rounds) {
-        return new Measurement(
-                of + " rate",
-                "records/s",
-                rounds.stream().map(RouteRound::recordsPerSecond).toList());
+        return Measurement.each(of + " rate", "records/s", rounds, RouteRound::recordsPerSecond);
     }
 
     private static void awaitProcessed(Candidate candidate, long records)

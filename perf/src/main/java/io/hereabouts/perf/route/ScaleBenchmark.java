@@ -1,130 +1,158 @@
 package io.hereabouts.perf.route;
 
+import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Graph;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.IntFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * How the router grows: what a publication costs with more partitions, edges and neighborhoods, step after step in turn; and
  * how routers that come one after the other share the work. For one thread.
  */
-public final class ScaleBenchmark {
-
+@Command(
+        name = "scale",
+        description = {
+            "Measures the router with more partitions, edges, neighborhoods and routers.",
+            "The baseline of each step is the first one."
+        })
+final class ScaleBenchmark extends Benchmark {
     private static final double FLAT = 1.1;
+    private static final int NEIGHBORHOODS = 100;
 
-    private final ScaleParameters parameters;
-    private final Progress progress;
-    private final KafkaFixture kafka;
-    private final Result.Builder result;
+    @Mixin
+    private KafkaOptions kafkaOptions;
 
-    private ScaleBenchmark(ScaleParameters parameters, Progress progress, KafkaFixture kafka, Result.Builder result) {
-        this.parameters = parameters;
-        this.progress = progress;
-        this.kafka = kafka;
-        this.result = result;
-    }
+    @Option(names = "--partitions", split = ",", description = "partitions, step by step")
+    @Range(max = 256)
+    private List<Integer> partitions = List.of(1, 4, 16, 64);
 
-    /**
-     * Measures; takes minutes with the default parameters.
-     *
-     * @param running the Kafka to use; empty: one is started
-     * @throws MeasurementException if something did not start or stands still
-     */
-    public static Result run(ScaleParameters parameters, Optional<KafkaConnection> running, Progress progress)
-            throws MeasurementException, InterruptedException {
-        Result.Builder result = Result.of(parameters.scenario());
-        KafkaFixture.run("scale", running, progress, kafka -> {
-            ScaleBenchmark benchmark = new ScaleBenchmark(parameters, progress, kafka, result);
-            for (Measurement cpu : benchmark.grow(
-                    "partitions",
-                    parameters.partitions(),
-                    n -> new Step(parameters.withPartitions(n), oneDelivery("p" + n, 1)))) {
-                result.target(Target.atMost(FLAT, cpu));
-            }
-            benchmark.grow(
-                    "edges",
-                    parameters.edges(),
-                    n -> new Step(parameters.withPartitions(ScaleParameters.PARTITIONS), oneDelivery("e" + n, n)));
-            benchmark.grow(
-                    "neighborhoods",
-                    parameters.neighborhoods(),
-                    n -> new Step(parameters.withNeighborhoods(n), oneDelivery("n" + n, 1)));
-            try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "instances", ScaleParameters.PARTITIONS)) {
-                new ScaleOut(parameters, progress, fixture).measure(result);
+    @Option(names = "--edges", split = ",", description = "edges per publication, step by step")
+    @Range(max = 100)
+    private List<Integer> edges = List.of(1, 2, 4, 8);
+
+    @Option(names = "--neighborhoods", split = ",", description = "neighborhoods, step by step")
+    @Range(min = RouteCase.MOST_NEIGHBORHOODS, max = 100_000)
+    private List<Integer> neighborhoods = List.of(100, 1_000, 10_000, 100_000);
+
+    @Option(names = "--instances", description = "routers that join one after the other")
+    @Range(max = ScaleOut.PARTITIONS)
+    private int instances = 3;
+
+    @Option(names = "--records", description = "publications per round")
+    @Range(min = 1_000, max = 100_000_000)
+    private int records = 500_000;
+
+    @Option(names = "--rounds", description = "rounds of each step after the warm-up")
+    @Range(max = 100)
+    private int rounds = 3;
+
+    @Option(names = "--entities", description = "entities that publish")
+    @Range(max = 1_000_000)
+    private int entities = 200_000;
+
+    @Option(names = "--payload", description = "bytes per publication")
+    @Range(min = 0, max = 1_000_000)
+    private int payload = 128;
+
+    @Option(names = "--rate", description = "publications per second while routers join")
+    @Range(max = 1_000_000)
+    private int rate = 20_000;
+
+    @Option(names = "--seconds", description = "time over which the routers' shares are measured")
+    @Range(max = 3_600)
+    private int seconds = 20;
+
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        KafkaFixture.run("scale", kafkaOptions.running(), progress, kafka -> {
+            int fixed = ScaleOut.PARTITIONS;
+            vary("partitions", partitions, n -> step("p" + n, n, 1, NEIGHBORHOODS), kafka, result)
+                    .forEach(cpu -> result.target(Target.atMost(FLAT, cpu)));
+            vary("edges", edges, n -> step("e" + n, fixed, n, NEIGHBORHOODS), kafka, result);
+            vary("neighborhoods", neighborhoods, n -> step("n" + n, fixed, 1, n), kafka, result);
+            try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "instances", fixed)) {
+                LargeIndex index =
+                        LargeIndex.write(fixture, seed, entities / ScaleOut.SIZE + 1, ScaleOut.SIZE, entities);
+                new ScaleOut(fixture, rate, seconds, progress).measure(index, instances, payload, result);
             }
         });
-        return result.note("edges: each publication goes to all of them").build();
+        result.note("edges: each publication goes to all of them");
     }
 
-    private static RouteCase oneDelivery(String id, int edges) {
-        return new RouteCase(id, id, edges, 1, true);
+    private Step step(String id, int partitionCount, int edgeCount, int neighborhoodCount) {
+        return new Step(
+                new RouteWorkload(seed, records, partitionCount, payload, entities, neighborhoodCount),
+                new RouteCase(id, id, edgeCount, 1, true));
     }
 
-    private record Step(RouteParameters parameters, RouteCase shape) {}
+    private record Step(RouteWorkload workload, RouteCase shape) {}
 
     /** CPU time of a publication in each later step ÷ the first one. */
-    private List<Measurement> grow(String dimension, List<Integer> sizes, IntFunction<Step> steps)
+    private List<Measurement> vary(
+            String dimension, List<Integer> sizes, IntFunction<Step> steps, KafkaFixture kafka, Result.Builder result)
             throws MeasurementException, InterruptedException, ExecutionException {
-        List<RouteFixture> beds = new ArrayList<>();
+        List<RouteFixture> fixtures = new ArrayList<>();
         try {
             for (int size : sizes) {
                 progress.line(dimension + " " + size + ": writing");
                 Step step = steps.apply(size);
-                beds.add(RouteFixture.write(
-                        step.parameters(), step.shape(), step.shape().id(), kafka));
+                fixtures.add(RouteFixture.write(step.workload(), step.shape(), kafka, /* withSets= */ false));
             }
-            List<List<RouteRound>> rounds = rounds(dimension, sizes, beds);
-            for (int i = 0; i < beds.size(); i++) {
-                beds.get(i).invariant(dimension + " " + sizes.get(i), result);
+            List<List<RouteRound>> measured = takeTurns(dimension, sizes, fixtures);
+            for (int i = 0; i < fixtures.size(); i++) {
+                fixtures.get(i).invariant(dimension + " " + sizes.get(i), result);
             }
-            return report(dimension, sizes, rounds);
+            return report(dimension, sizes, measured, result);
         } finally {
-            beds.forEach(RouteFixture::close);
+            fixtures.forEach(RouteFixture::close);
         }
     }
 
     /** All steps take turns, so that what disturbs the machine meets all of them. */
-    private List<List<RouteRound>> rounds(String dimension, List<Integer> sizes, List<RouteFixture> beds)
+    private List<List<RouteRound>> takeTurns(String dimension, List<Integer> sizes, List<RouteFixture> fixtures)
             throws MeasurementException, InterruptedException, ExecutionException {
-        List<List<RouteRound>> rounds = new ArrayList<>();
-        beds.forEach(fixture -> rounds.add(new ArrayList<>()));
-        for (int round = 0; round <= parameters.rounds(); round++) {
-            for (int i = 0; i < beds.size(); i++) {
-                RouteRound figures = beds.get(i).router();
+        List<List<RouteRound>> measured = new ArrayList<>();
+        fixtures.forEach(fixture -> measured.add(new ArrayList<>()));
+        for (int round = 0; round <= rounds; round++) {
+            for (int i = 0; i < fixtures.size(); i++) {
+                RouteRound figures = fixtures.get(i).router();
                 progress.line(String.format(
                         Locale.ROOT,
                         "%s %d, %s: %.2f µs, %,.0f/s",
                         dimension,
                         sizes.get(i),
-                        round == 0 ? "warm-up" : "round " + round + " of " + parameters.rounds(),
+                        Progress.round(round, rounds),
                         figures.cpuMicros(),
                         figures.recordsPerSecond()));
                 if (round > 0) {
-                    rounds.get(i).add(figures);
+                    measured.get(i).add(figures);
                 }
             }
         }
-        return rounds;
+        return measured;
     }
 
-    private List<Measurement> report(String dimension, List<Integer> sizes, List<List<RouteRound>> rounds) {
+    private List<Measurement> report(
+            String dimension, List<Integer> sizes, List<List<RouteRound>> measured, Result.Builder result) {
         List<Measurement> ratios = new ArrayList<>();
         List<Double> perCore = new ArrayList<>();
         Measurement first = null;
-        for (int i = 0; i < rounds.size(); i++) {
+        for (int i = 0; i < measured.size(); i++) {
             String step = dimension + " " + sizes.get(i) + ":";
-            Measurement cpu = RouteRound.cpu(step, rounds.get(i));
-            result.figure(cpu).figure(RouteRound.rate(step, rounds.get(i)));
+            Measurement cpu = RouteRound.cpu(step, measured.get(i));
+            result.figure(cpu).figure(RouteRound.rate(step, measured.get(i)));
             perCore.add(1e6 / cpu.median());
             if (first == null) {
                 first = cpu;

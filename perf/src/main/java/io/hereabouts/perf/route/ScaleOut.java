@@ -29,35 +29,40 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class ScaleOut {
 
+    static final int PARTITIONS = 12;
+
+    /** Entities per neighborhood. */
+    static final int SIZE = 10;
+
     private static final double EVEN = 1.1;
-    private static final int SIZE = 10;
     private static final int DISTINCT_PUBLICATIONS = 100_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final long LOOK_MILLIS = 5;
+    private static final long POLL_MILLIS = 5;
 
-    private final ScaleParameters parameters;
+    private final int rate;
+    private final int seconds;
     private final Progress progress;
     private final FixedRateFixture fixture;
     private final RouterConfig config;
 
-    ScaleOut(ScaleParameters parameters, Progress progress, FixedRateFixture fixture) {
-        this.parameters = parameters;
+    ScaleOut(FixedRateFixture fixture, int rate, int seconds, Progress progress) {
+        this.rate = rate;
+        this.seconds = seconds;
         this.progress = progress;
         this.fixture = fixture;
         this.config = fixture.config("router");
     }
 
-    void measure(Result.Builder result) throws MeasurementException, InterruptedException, ExecutionException {
-        LargeIndex index = LargeIndex.write(
-                fixture, parameters.seed(), parameters.entities() / SIZE + 1, SIZE, parameters.entities());
+    void measure(LargeIndex index, int instances, int payload, Result.Builder result)
+            throws MeasurementException, InterruptedException, ExecutionException {
+
         List<Candidate> routers = new ArrayList<>();
         try (Admin admin = Admin.create(config.kafka().base("perf-admin"));
                 Consumer<byte[], byte[]> ends =
-                        new KafkaConsumer<>(config.kafka().consumer("perf-stillness"))) {
-            FixedRateLoad load =
-                    fixture.offer(index.publications(DISTINCT_PUBLICATIONS, parameters.payload()), parameters.rate());
+                        new KafkaConsumer<>(config.kafka().consumer("perf-pauses"))) {
+            FixedRateLoad load = fixture.inputs().sendAtRate(index.publications(DISTINCT_PUBLICATIONS, payload), rate);
             try (load) {
-                while (routers.size() < parameters.instances()) {
+                while (routers.size() < instances) {
                     routers.add(RouterCandidate.start(config));
                     join(routers, load, admin, ends, result);
                 }
@@ -79,37 +84,34 @@ final class ScaleOut {
         TopicPartition deliveries = fixture.deliveries();
         ends.assign(List.of(deliveries));
         ends.seek(deliveries, ends.endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L));
-        Stillness still = new Stillness(ends);
+        PauseMonitor pauses = new PauseMonitor(ends);
         long begin = System.nanoTime();
-        while (!isDealt(admin, routers.size())
+        while (!isAssigned(admin, routers.size())
                 || routers.stream().anyMatch(router -> router.processed() == 0)
-                || load.sent() - processed(routers) > parameters.rate()) {
+                || load.sent() - processed(routers) > rate) {
             if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
                 throw new MeasurementException(step + " the partitions are not shared after " + TIMEOUT);
             }
-            still.look();
+            pauses.poll();
         }
-        List<Double> shares = shares(routers, still);
+        List<Double> shares = shares(routers, pauses);
         if (routers.size() > 1) {
-            result.figure(new Measurement(
-                    step + " longest pause of a partition while it joins", "ms", List.of(still.longestMillis())));
+            result.figure(Measurement.single(
+                    step + " longest pause of a partition while it joins", "ms", pauses.longestMillis()));
         }
-        Measurement largest = new Measurement(
+        Measurement largest = Measurement.single(
                 step + " largest share ÷ an even one",
                 "×",
-                List.of(shares.stream()
-                        .mapToDouble(s -> s * routers.size())
-                        .max()
-                        .orElseThrow()));
+                shares.stream().mapToDouble(s -> s * routers.size()).max().orElseThrow());
         result.figure(largest).target(Target.atMost(EVEN, largest));
         progress.line(String.format(Locale.ROOT, "%s shares %s", step, shares));
     }
 
-    private List<Double> shares(List<Candidate> routers, Stillness still) {
+    private List<Double> shares(List<Candidate> routers, PauseMonitor pauses) {
         List<Long> before = routers.stream().map(Candidate::processed).toList();
         long begin = System.nanoTime();
-        while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(parameters.seconds())) {
-            still.look();
+        while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(seconds)) {
+            pauses.poll();
         }
         List<Long> routed = new ArrayList<>();
         for (int i = 0; i < routers.size(); i++) {
@@ -120,11 +122,11 @@ final class ScaleOut {
     }
 
     /** Whether each member of the group has its part of the partitions. */
-    private boolean isDealt(Admin admin, int members) throws InterruptedException, ExecutionException {
+    private boolean isAssigned(Admin admin, int members) throws InterruptedException, ExecutionException {
         String group = config.group();
         ConsumerGroupDescription description = Objects.requireNonNull(
                 admin.describeConsumerGroups(List.of(group)).all().get().get(group));
-        int most = (ScaleParameters.PARTITIONS + members - 1) / members;
+        int most = (PARTITIONS + members - 1) / members;
         return description.groupState() == GroupState.STABLE
                 && description.members().size() == members
                 && description.members().stream()
@@ -142,7 +144,7 @@ final class ScaleOut {
             if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
                 break;
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         // their producers are flushed when they close
         routers.forEach(Candidate::close);
@@ -162,18 +164,18 @@ final class ScaleOut {
     }
 
     /** How long nothing was delivered of one partition of publications, at most. */
-    private static final class Stillness {
+    private static final class PauseMonitor {
         private final Consumer<byte[], byte[]> consumer;
-        private final long[] since = new long[ScaleParameters.PARTITIONS];
+        private final long[] since = new long[PARTITIONS];
         private long longest;
 
-        Stillness(Consumer<byte[], byte[]> consumer) {
+        PauseMonitor(Consumer<byte[], byte[]> consumer) {
             this.consumer = consumer;
             Arrays.fill(since, System.nanoTime());
         }
 
-        void look() {
-            ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(LOOK_MILLIS));
+        void poll() {
+            ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(POLL_MILLIS));
             long now = System.nanoTime();
             for (long last : since) {
                 longest = Math.max(longest, now - last);

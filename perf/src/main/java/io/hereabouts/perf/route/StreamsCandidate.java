@@ -4,9 +4,6 @@ import io.hereabouts.perf.harness.TempDirectory;
 import io.hereabouts.router.RouterConfig;
 import java.time.Duration;
 import java.util.Properties;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
@@ -21,7 +18,7 @@ final class StreamsCandidate implements Candidate {
     private final RouterConfig config;
     private final LongAdder processed;
     private final KafkaStreams streams;
-    private final CountDownLatch running = new CountDownLatch(1);
+
     private final @Nullable TempDirectory state;
 
     private StreamsCandidate(
@@ -30,11 +27,6 @@ final class StreamsCandidate implements Candidate {
         this.processed = processed;
         this.streams = streams;
         this.state = state;
-        streams.setStateListener((now, before) -> {
-            if (now == KafkaStreams.State.RUNNING) {
-                running.countDown();
-            }
-        });
     }
 
     /**
@@ -53,13 +45,6 @@ final class StreamsCandidate implements Candidate {
                 new StreamsCandidate(config, processed, new KafkaStreams(topology, settings), state);
         candidate.streams.start();
         return candidate;
-    }
-
-    /** Waits until it has its partitions. */
-    void awaitRunning(Duration timeout) throws InterruptedException, TimeoutException {
-        if (!running.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-            throw new TimeoutException(applicationId() + " is " + streams.state() + " after " + timeout);
-        }
     }
 
     @Override

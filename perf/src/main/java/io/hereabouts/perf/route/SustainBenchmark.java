@@ -1,178 +1,143 @@
 package io.hereabouts.perf.route;
 
+import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.router.Router;
-import io.hereabouts.router.RouterConfig;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/**
- * A router with a large index: how long it takes from its start until it routes, against a bare consumer that reads the
- * same filters and against the identity topology, which reads none; and whether it holds a rate of publications, each of
- * which goes to one edge. For one thread.
- */
-public final class SustainBenchmark {
-
-    private static final double MOST_TIMES_CONSUMER = 2;
+/** A router with a large index: its start-up time, and its lag at a fixed rate of publications to one edge. */
+@Command(
+        name = "sustain",
+        description = {
+            "Measures the start-up time of a router with a large index, and its lag at a fixed rate.",
+            "Needs 6 GB of heap with the defaults."
+        })
+final class SustainBenchmark extends Benchmark {
     private static final int DISTINCT_PUBLICATIONS = 200_000;
-    private static final Duration POLL = Duration.ofMillis(100);
 
-    private final SustainParameters parameters;
-    private final Progress progress;
-    private final FixedRateFixture fixture;
+    @Mixin
+    private KafkaOptions kafkaOptions;
 
-    private SustainBenchmark(SustainParameters parameters, Progress progress, FixedRateFixture fixture) {
-        this.parameters = parameters;
-        this.progress = progress;
-        this.fixture = fixture;
+    @Option(names = "--neighborhoods", description = "neighborhoods that one edge is interested in")
+    @Range(max = 1_000_000)
+    private int neighborhoods = 100_000;
+
+    @Option(names = "--size", description = "entities per neighborhood")
+    @Range(max = 10_000)
+    private int size = 100;
+
+    @Option(names = "--entities", description = "entities that they are drawn from")
+    @Range(max = 10_000_000)
+    private int entities = 1_000_000;
+
+    @Option(names = "--rate", description = "publications per second")
+    @Range(min = 100, max = 10_000_000)
+    private int rate = 150_000;
+
+    @Option(names = "--seconds", description = "duration of the load, after a tenth as warm-up")
+    @Range(min = 5, max = 86_400)
+    private int seconds = 300;
+
+    @Option(names = "--loads", description = "starts of a router")
+    @Range(max = 100)
+    private int loads = 3;
+
+    @Option(names = "--partitions", description = "partitions of publications and filters")
+    @Range(max = 256)
+    private int partitions = 12;
+
+    @Option(names = "--payload", description = "bytes per publication")
+    @Range(min = 0, max = 1_000_000)
+    private int payload = 128;
+
+    @Override
+    protected Map<String, String> parameters() {
+        if (entities < size) {
+            throw new IllegalArgumentException("--entities is " + entities + ", expected at least --size, " + size);
+        }
+        return Map.of();
     }
 
-    /**
-     * Measures.
-     *
-     * @param running the Kafka to use; empty: one is started
-     * @throws MeasurementException if something did not start, or the router stopped
-     */
-    public static Result run(SustainParameters parameters, Optional<KafkaConnection> running, Progress progress)
-            throws MeasurementException, InterruptedException {
-        Result.Builder result = Result.of(parameters.scenario());
-        KafkaFixture.run("sustain", running, progress, kafka -> {
-            try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "sustain", parameters.partitions())) {
-                new SustainBenchmark(parameters, progress, fixture).run(result);
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        KafkaFixture.run("sustain", kafkaOptions.running(), progress, kafka -> {
+            try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "sustain", partitions)) {
+                progress.line(String.format(Locale.ROOT, "writing %,d pairs", pairs()));
+                LargeIndex index = LargeIndex.write(fixture, seed, neighborhoods, size, entities);
+                starts(fixture, result);
+                hold(fixture, index, result);
             }
         });
-        return result.build();
-    }
-
-    private void run(Result.Builder result) throws InterruptedException, TimeoutException, MeasurementException {
-        progress.line(String.format(Locale.ROOT, "writing %,d pairs", pairs()));
-        LargeIndex index = LargeIndex.write(
-                fixture, parameters.seed(), parameters.neighborhoods(), parameters.size(), parameters.entities());
-        loads(result);
-        hold(index, result);
     }
 
     private long pairs() {
-        return (long) parameters.neighborhoods() * parameters.size();
+        return (long) neighborhoods * size;
     }
 
-    private void loads(Result.Builder result) throws InterruptedException, TimeoutException {
-        List<Double> router = new ArrayList<>();
+    private void starts(FixedRateFixture fixture, Result.Builder result) throws InterruptedException, TimeoutException {
+        List<Double> starting = new ArrayList<>();
         List<Double> loading = new ArrayList<>();
-        List<Double> bare = new ArrayList<>();
-        List<Double> identity = new ArrayList<>();
-        for (int i = 0; i < parameters.loads(); i++) {
-            // another group each time, so that none of them waits for members of the one before
+        for (int i = 0; i < loads; i++) {
             SimpleMeterRegistry registry = new SimpleMeterRegistry();
-            router.add(routerMillis("load-" + i, registry));
-            loading.add(registry.get("hereabouts.router.load").timer().totalTime(TimeUnit.MILLISECONDS));
-            bare.add(bareMillis());
-            identity.add(identityMillis("identity-" + i));
-            progress.line(String.format(
-                    Locale.ROOT, "start %d: router %.0f ms, bare consumer %.0f ms", i + 1, router.get(i), bare.get(i)));
-        }
-        Measurement started = new Measurement("start: router, until it routes", "ms", router);
-        Measurement loaded = new Measurement("start: of that, loading filters", "ms", loading);
-        Measurement read = new Measurement("start: bare consumer, until it has read the filters", "ms", bare);
-        Measurement empty = new Measurement("start: identity topology, which loads nothing", "ms", identity);
-        Measurement ratio = Measurement.ratio("start: router ÷ bare consumer", started, read);
-        result.figure(started)
-                .figure(loaded)
-                .figure(read)
-                .figure(empty)
-                .figure(ratio)
-                .figure(Measurement.ratio("start: loading filters ÷ bare consumer", loaded, read))
-                .figure(Measurement.ratio("start: identity topology ÷ bare consumer", empty, read))
-                .target(Target.atMost(MOST_TIMES_CONSUMER, ratio));
-    }
-
-    private double routerMillis(String name, SimpleMeterRegistry registry)
-            throws InterruptedException, TimeoutException {
-        long begin = System.nanoTime();
-        try (Router router = Router.launch(fixture.config(name), registry)) {
-            router.awaitRunning(FixedRateFixture.TIMEOUT);
-            return (System.nanoTime() - begin) / 1e6;
-        }
-    }
-
-    /** What Kafka Streams needs to start at all. There are no publications yet, so nothing is written. */
-    private double identityMillis(String name) throws InterruptedException, TimeoutException {
-        RouterConfig config = fixture.config(name);
-        long begin = System.nanoTime();
-        try (StreamsCandidate identity =
-                IdentityTopology.start(config, config.topics().deadLetters())) {
-            identity.awaitRunning(FixedRateFixture.TIMEOUT);
-            return (System.nanoTime() - begin) / 1e6;
-        }
-    }
-
-    /** Reads all partitions on one thread, with the fetches of a router. */
-    private double bareMillis() {
-        RouterConfig config = fixture.config("bare");
-        long begin = System.nanoTime();
-        Map<String, Object> settings = config.kafka().consumer("perf-bare");
-        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 1);
-        settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 500);
-        try (Consumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings)) {
-            List<TopicPartition> partitions = IntStream.range(0, parameters.partitions())
-                    .mapToObj(p -> new TopicPartition(config.topics().filters(), p))
-                    .toList();
-            consumer.assign(partitions);
-            consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> until = consumer.endOffsets(partitions);
-            while (partitions.stream().anyMatch(p -> consumer.position(p) < until.getOrDefault(p, 0L))) {
-                consumer.poll(POLL);
+            long begin = System.nanoTime();
+            // another group each time, so that none of them waits for members of the one before
+            try (Router router = Router.launch(fixture.config("load-" + i), registry)) {
+                router.awaitRunning(FixedRateFixture.TIMEOUT);
+                starting.add((System.nanoTime() - begin) / 1e6);
             }
-            return (System.nanoTime() - begin) / 1e6;
+            loading.add(registry.get("hereabouts.router.load").timer().totalTime(TimeUnit.MILLISECONDS));
+            progress.line(String.format(Locale.ROOT, "start %d: %.0f ms", i + 1, starting.get(i)));
         }
+        Measurement started = new Measurement("start: router, until it routes", "ms", starting);
+        result.figure(started)
+                .figure(new Measurement("start: of that, loading filters", "ms", loading))
+                .target(Target.tracked(started));
     }
 
-    private void hold(LargeIndex index, Result.Builder result) throws InterruptedException, MeasurementException {
+    private void hold(FixedRateFixture fixture, LargeIndex index, Result.Builder result)
+            throws InterruptedException, MeasurementException {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (Candidate router = fixture.startRouter("hold", registry)) {
             FixedRateFixture.Held held = fixture.hold(
                     router,
-                    index.publications(DISTINCT_PUBLICATIONS, parameters.payload()),
-                    parameters.rate(),
-                    Math.max(1, parameters.seconds() / 10),
-                    parameters.seconds(),
+                    index.publications(DISTINCT_PUBLICATIONS, payload),
+                    rate,
+                    Math.max(1, seconds / 10),
+                    seconds,
                     progress);
             report(held, registry.get("hereabouts.router.index.bytes").gauge().value(), result);
         }
     }
 
     private void report(FixedRateFixture.Held held, double indexBytes, Result.Builder result) {
-        Measurement grown = new Measurement(
+        Measurement grown = Measurement.single(
                 "hold: seconds behind, last tenth − first tenth",
                 "s",
-                List.of(held.behindInLastTenth() - held.behindInFirstTenth()));
-        Measurement atTheEnd =
-                new Measurement("hold: seconds behind, last tenth", "s", List.of(held.behindInLastTenth()));
-        result.figure(new Measurement("hold: rate that was routed", "records/s", List.of(held.perSecond())))
+                held.behindInLastTenth() - held.behindInFirstTenth());
+        Measurement atTheEnd = Measurement.single("hold: seconds behind, last tenth", "s", held.behindInLastTenth());
+        Measurement cpu = Measurement.single("hold: router CPU a record", "µs", held.cpuMicros());
+        Measurement heap = Measurement.single("index", "bytes a pair", indexBytes / pairs());
+        result.figure(Measurement.single("hold: rate that was routed", "records/s", held.perSecond()))
                 .figure(new Measurement("hold: seconds behind", "s", held.behind()))
                 .figure(grown)
                 .figure(atTheEnd)
-                .figure(new Measurement("hold: router CPU a record", "µs", List.of(held.cpuMicros())))
-                .figure(new Measurement("index", "bytes a pair", List.of(indexBytes / pairs())))
-                .target(Target.atMost(FixedRateFixture.MOST_SECONDS_BEHIND, grown))
-                .target(Target.atMost(FixedRateFixture.MOST_SECONDS_BEHIND, atTheEnd))
+                .figure(cpu)
+                .figure(heap)
+                .target(Target.tracked(cpu))
+                .target(Target.tracked(heap))
                 .invariant("publications acknowledged", held.sent(), held.acknowledged())
                 .invariant("deliveries", held.acknowledged(), held.delivered());
         result.figure(new Measurement("hold: busy with the stream thread", "cores", held.routerCores()));

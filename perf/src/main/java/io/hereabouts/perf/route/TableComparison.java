@@ -5,14 +5,24 @@ import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.schemas.kafka.KafkaConnection;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
-/** The router against a {@code KTable} with set values, in turn, over the same publications. No state. */
+/** The router against a {@code KTable} with set values, in turn, over the same publications. Immutable. */
 public final class TableComparison {
 
-    private TableComparison() {}
+    private static final int PARTITIONS = 12;
+    private static final int ENTITIES = 10_000;
+    private static final int NEIGHBORHOODS = 100;
+
+    private final RouteWorkload workload;
+    private final int rounds;
+
+    /** Compares over {@code records} publications of {@code payload} bytes per round. */
+    public TableComparison(long seed, int records, int payload, int rounds) {
+        this.workload = new RouteWorkload(seed, records, PARTITIONS, payload, ENTITIES, NEIGHBORHOODS);
+        this.rounds = rounds;
+    }
 
     /**
      * Adds figures and books.
@@ -20,32 +30,23 @@ public final class TableComparison {
      * @param running the Kafka to use; empty: one is started
      * @throws MeasurementException if something did not start or stands still
      */
-    public static void run(
-            RouteParameters parameters, Optional<KafkaConnection> running, Progress progress, Result.Builder result)
+    public void run(Optional<KafkaConnection> running, Progress progress, Result.Builder result)
             throws MeasurementException, InterruptedException {
         KafkaFixture.run("alternatives", running, progress, kafka -> {
             for (RouteCase shape : RouteCase.ALL) {
                 if (shape.fanOut() == 1) {
-                    try (RouteFixture fixture = RouteFixture.writeWithSets(parameters, shape, kafka)) {
-                        run(parameters, shape, fixture, progress, result);
+                    try (RouteFixture fixture = RouteFixture.write(workload, shape, kafka, /* withSets= */ true)) {
+                        run(shape, fixture, progress, result);
                     }
                 }
             }
         });
     }
 
-    private static void run(
-            RouteParameters parameters, RouteCase shape, RouteFixture fixture, Progress progress, Result.Builder result)
+    private void run(RouteCase shape, RouteFixture fixture, Progress progress, Result.Builder result)
             throws MeasurementException, InterruptedException, ExecutionException {
         var unused = RouteRound.takeTurns(
-                shape.name(),
-                parameters.rounds(),
-                "router",
-                fixture::router,
-                "KTable",
-                fixture::table,
-                progress,
-                result);
+                shape.name(), rounds, "router", fixture::router, "KTable", fixture::table, progress, result);
         Measurement filters = bytes(shape.name() + ": filters in Kafka", fixture.filterBytes());
         Measurement sets = bytes(shape.name() + ": sets in Kafka", fixture.setBytes());
         result.figure(filters)
@@ -55,6 +56,6 @@ public final class TableComparison {
     }
 
     private static Measurement bytes(String of, long bytes) {
-        return new Measurement(of, "bytes", List.of((double) bytes));
+        return Measurement.single(of, "bytes", (double) bytes);
     }
 }

@@ -21,17 +21,17 @@ final class PlainSql implements ResolveCandidate {
     }
 
     @Override
-    public List<String> resolve(ResolveQuery question) throws SQLException {
-        PreparedStatement statement = prepared.get(question.shape().sql());
+    public List<String> resolve(ResolveQuery query) throws SQLException {
+        PreparedStatement statement = prepared.get(query.shape().sql());
         if (statement == null) {
-            statement = connection.prepareStatement(question.shape().sql());
-            if (question.shape().reference() == ResolveCase.Kind.AREA) {
+            statement = connection.prepareStatement(query.shape().sql());
+            if (query.shape().reference() == ResolveCase.Kind.AREA) {
                 // planned for this area each time: a plan for whatever area reads its text for each row
                 statement.unwrap(PGStatement.class).setPrepareThreshold(0);
             }
-            prepared.put(question.shape().sql(), statement);
+            prepared.put(query.shape().sql(), statement);
         }
-        statement.setString(1, question.reference());
+        statement.setString(1, query.reference());
         List<String> ids = new ArrayList<>();
         try (ResultSet rows = statement.executeQuery()) {
             while (rows.next()) {

@@ -9,5 +9,5 @@ import java.util.List;
 public interface ResolveCandidate {
 
     /** The ids of the neighborhood, by their {@code toString}, each once and in any order. */
-    List<?> resolve(ResolveQuery question) throws SQLException, WorldUnavailableException, UnresolvableException;
+    List<?> resolve(ResolveQuery query) throws SQLException, WorldUnavailableException, UnresolvableException;
 }

@@ -20,7 +20,7 @@ public final class ResolveRound {
     private final List<Histogram> nanos = new ArrayList<>();
     private final int[] equalAnswers;
     private final List<String> differences = new ArrayList<>();
-    private int questions;
+    private int queries;
     private long entities;
 
     /** @param candidates the first one's answers are what the others' are compared with */
@@ -30,41 +30,41 @@ public final class ResolveRound {
         candidates.forEach(c -> nanos.add(new Histogram(3)));
     }
 
-    public void ask(ResolveQuery question) throws SQLException, WorldUnavailableException, UnresolvableException {
+    public void run(ResolveQuery query) throws SQLException, WorldUnavailableException, UnresolvableException {
         List<Set<String>> answers = new ArrayList<>();
         candidates.forEach(c -> answers.add(Set.of()));
         for (int i = 0; i < candidates.size(); i++) {
-            int turn = Math.floorMod(questions / 2 + (questions % 2 == 0 ? i : -1 - i), candidates.size());
+            int turn = Math.floorMod(queries / 2 + (queries % 2 == 0 ? i : -1 - i), candidates.size());
             long begin = System.nanoTime();
-            List<?> ids = candidates.get(turn).resolve(question);
+            List<?> ids = candidates.get(turn).resolve(query);
             nanos.get(turn).recordValue(System.nanoTime() - begin);
             answers.set(turn, ids.stream().map(String::valueOf).collect(Collectors.toSet()));
         }
-        questions++;
+        queries++;
         Set<String> expected = answers.get(0);
         entities += expected.size();
         for (int i = 0; i < answers.size(); i++) {
             if (answers.get(i).equals(expected)) {
                 equalAnswers[i]++;
             } else {
-                differences.add(difference(question, expected, answers.get(i)));
+                differences.add(difference(query, expected, answers.get(i)));
             }
         }
     }
 
-    private static String difference(ResolveQuery question, Set<String> expected, Set<String> answer) {
+    private static String difference(ResolveQuery query, Set<String> expected, Set<String> answer) {
         Set<String> missing = new HashSet<>(expected);
         missing.removeAll(answer);
         Set<String> added = new HashSet<>(answer);
         added.removeAll(expected);
-        return question.shape().name() + ", reference " + question.reference() + ": " + missing.size() + " missing, "
+        return query.shape().name() + ", reference " + query.reference() + ": " + missing.size() + " missing, "
                 + added.size() + " too many, such as "
                 + (missing.isEmpty() ? added : missing)
                         .stream().sorted().findFirst().orElse("");
     }
 
-    public int questions() {
-        return questions;
+    public int queries() {
+        return queries;
     }
 
     /** Of this contender, the same as of the first one. */
@@ -82,7 +82,7 @@ public final class ResolveRound {
         return nanos.get(candidate).getValueAtPercentile(50) / 1e6;
     }
 
-    double entitiesAnAnswer() {
-        return (double) entities / questions;
+    double entitiesPerAnswer() {
+        return (double) entities / queries;
     }
 }

@@ -88,7 +88,7 @@ public final class ResolveWorlds implements AutoCloseable {
     }
 
     private static ResolveCandidate of(WorldModel world) {
-        return question -> world.resolve(question.descriptor()).selected();
+        return query -> world.resolve(query.descriptor()).selected();
     }
 
     @Override

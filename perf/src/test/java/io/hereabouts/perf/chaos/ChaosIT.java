@@ -2,10 +2,11 @@ package io.hereabouts.perf.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.perf.Benchmarks;
 import io.hereabouts.perf.harness.Invariant;
-import io.hereabouts.perf.harness.Report;
 import io.hereabouts.perf.harness.Result;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,9 +23,10 @@ class ChaosIT {
 
     @Test
     void shouldAccountForEveryCopyWhateverDies() throws Exception {
-        Result result = ChaosTest.run(new LedgerParameters(SEED, 3, RATE, FAULTS), System.out::println);
+        Result result = Benchmarks.run(
+                "chaos --minutes 3 --seed " + SEED + " --rate " + RATE,
+                "--faults=" + FAULTS.stream().map(Fault::toString).collect(Collectors.joining(",")));
 
-        System.out.println(Report.text(result));
         assertThat(result.invariants())
                 .allSatisfy(invariant -> assertThat(invariant).matches(Invariant::holds));
         assertThat(result.invariants())

@@ -2,9 +2,8 @@ package io.hereabouts.perf.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.perf.Benchmarks;
 import io.hereabouts.perf.harness.Invariant;
-import io.hereabouts.perf.harness.PostgisServer;
-import io.hereabouts.perf.harness.Report;
 import io.hereabouts.perf.harness.Result;
 import java.nio.file.Path;
 import java.util.Set;
@@ -13,8 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code perf alternatives} compares does the same work. */
 class AlternativesIT {
-
-    private static final int SEED = 17;
 
     @TempDir
     Path directory;
@@ -25,18 +22,16 @@ class AlternativesIT {
         try (RunningStack stack = new RunningStack(directory)) {
             Set<String> topics = stack.topics();
 
-            result = AlternativesBenchmark.run(
-                    new AlternativesParameters(SEED, 3, 30, 100, 1, 1, 1, 20, 64, 1, 20_000),
-                    stack.choice(),
-                    (zones, others) -> ZoneQueries.fill(PostgisServer.of(null), zones, others),
-                    System.out::println);
+            result = Benchmarks.run(
+                    "e2e alternatives --zones 3 --entities 30 --rate 100 --seconds 1 --warm-up 1"
+                            + " --rounds 1 --window 20 --payload 64 --records 20000",
+                    stack.options());
 
             assertThat(stack.deliveries()).isGreaterThan(100);
             assertThat(stack.entities()).isEmpty();
             assertThat(stack.topics()).isEqualTo(topics);
         }
 
-        System.out.println(Report.text(result));
         assertThat(result.invariants())
                 .allSatisfy(b -> assertThat(b.actual()).as(b.of()).isEqualTo(b.expected()))
                 .contains(new Invariant("fan-out 1, 10 neighborhoods: deliveries", 2 * 20_000, 2 * 20_000))

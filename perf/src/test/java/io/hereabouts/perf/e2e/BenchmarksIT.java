@@ -6,18 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
-import io.hereabouts.perf.Balance;
+import io.hereabouts.perf.Benchmarks;
 import io.hereabouts.perf.harness.Invariant;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
-import io.hereabouts.perf.route.RouteBenchmark;
-import io.hereabouts.perf.route.RouteParameters;
-import io.hereabouts.perf.world.ChangeBenchmark;
-import io.hereabouts.perf.world.ChangeParameters;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -26,26 +20,23 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each measurement of a stack for real, at a scale where its time says nothing: what counts is that its books balance. */
 class BenchmarksIT {
 
-    private static final int SEED = 17;
-
     @TempDir
     Path directory;
 
     @Test
     void shouldTimeSubscriptionsThatAreActive() throws Exception {
-        Result result = SubscribeBenchmark.run(
-                new SubscribeParameters(SEED, 5, 2, 10), StackChoice.embedded(), System.out::println);
+        Result result = Benchmarks.run("e2e subscribe --subscriptions 5 --rounds 2 --entities 10");
 
-        Balance.assertBalanced(result);
+        Benchmarks.assertValid(result);
         assertThat(result.invariants()).contains(new Invariant("copies after SUBACK", 3 * 15, 3 * 15));
     }
 
     @Test
     void shouldServeTheOthersBesideThoseWhoDisturb() throws Exception {
-        Result result = FloodBenchmark.run(
-                new FloodParameters(SEED, 50, 1, 0, 2, 2, 30, 10, 64), StackChoice.embedded(), System.out::println);
+        Result result = Benchmarks.run("e2e flood --rate 50 --seconds 1 --warm-up 0 --rounds 2 --subscribers 2"
+                + " --crowd 30 --window 10 --payload 64");
 
-        Balance.assertBalanced(result);
+        Benchmarks.assertValid(result);
         assertThat(result.invariants())
                 .contains(new Invariant("measured: copies delivered", 2 * 4 * 50 * 2, 2 * 4 * 50 * 2))
                 .contains(new Invariant("crowd: copies delivered", 2 * 30, 2 * 30));
@@ -53,35 +44,34 @@ class BenchmarksIT {
 
     @Test
     void shouldFollowTheWorldUnderEachPublicationOnce() throws Exception {
-        Result result = ChangeBenchmark.run(new ChangeParameters(SEED, 200, 20, 3, 2), System.out::println);
+        Result result = Benchmarks.run("world change --entities 200 --neighborhoods 20 --changes 3 --rounds 2");
 
-        Balance.assertBalanced(result);
+        Benchmarks.assertValid(result);
         assertThat(result.targets()).allMatch(Target::met);
     }
 
     @Test
     void shouldLeaveNothingInARunningStack() throws Exception {
         try (RunningStack stack = new RunningStack(directory)) {
-            StackChoice running = stack.choice();
-
-            E2eParameters little = new E2eParameters(SEED, 200, 1, 0, 2, 20, 64, 2, 1, 10);
+            String little = "e2e publish --rate 200 --seconds 1 --warm-up 0 --rounds 2 --window 20 --payload 64"
+                    + " --subscribers 2 --entities 10";
             try (Busy others = new Busy(stack.mqttPort())) {
                 assertThat(others.client.getState().isConnected()).isTrue();
-                assertThatThrownBy(() -> PublishBenchmark.run(little, running, System.out::println))
+                assertThatThrownBy(() -> Benchmarks.run(little, stack.options()))
                         .isInstanceOf(MeasurementException.class)
                         .hasMessageContaining("others use this stack");
             }
-            Result result = PublishBenchmark.run(little, running, System.out::println);
+            Result result = Benchmarks.run(little, stack.options());
 
-            Balance.assertBalanced(result);
+            Benchmarks.assertValid(result);
             assertThat(result.notes()).anyMatch(note -> note.contains("on the stack's own edge"));
             assertThat(stack.entities()).isEmpty();
 
             Set<String> topics = stack.topics();
-            Balance.assertBalanced(RouteBenchmark.run(
-                    new RouteParameters(SEED, 5_000, 2, 3, 64, 100, 20, List.of(1)),
-                    Optional.of(stack.kafka()),
-                    System.out::println));
+            Benchmarks.assertValid(Benchmarks.run(
+                    "route throughput --records 5000 --rounds 2 --partitions 3 --payload 64"
+                            + " --entities 100 --neighborhoods 20 --fan-outs 1",
+                    "--kafka=" + stack.kafka().bootstrapServers()));
             assertThat(stack.topics()).isEqualTo(topics);
         }
     }

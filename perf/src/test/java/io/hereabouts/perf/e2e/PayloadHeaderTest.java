@@ -8,11 +8,11 @@ class PayloadHeaderTest {
 
     @Test
     void shouldReadWhatItWrote() {
-        PayloadHeader note = new PayloadHeader(-7, 3, 42, Long.MAX_VALUE);
+        PayloadHeader header = new PayloadHeader(-7, 3, 42, Long.MAX_VALUE);
 
-        assertThat(note.payload(200)).hasSize(200);
-        assertThat(PayloadHeader.of(note.payload(200))).contains(note);
-        assertThat(PayloadHeader.of(note.payload(PayloadHeader.BYTES))).contains(note);
+        assertThat(header.payload(200)).hasSize(200);
+        assertThat(PayloadHeader.of(header.payload(200))).contains(header);
+        assertThat(PayloadHeader.of(header.payload(PayloadHeader.BYTES))).contains(header);
     }
 
     @Test

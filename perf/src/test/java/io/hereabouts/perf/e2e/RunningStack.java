@@ -2,7 +2,6 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.WorldSource;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
@@ -29,8 +28,9 @@ final class RunningStack implements AutoCloseable {
         this.stack = EmbeddedStack.launch(settings, meters);
     }
 
-    StackChoice choice() {
-        return new StackChoice(stack.kafkaServers(), new MqttAddress("127.0.0.1", mqttPort()), null, Map.of());
+    /** The options that name it. */
+    String[] options() {
+        return new String[] {"--kafka", stack.kafkaServers(), "--mqtt", "127.0.0.1:" + mqttPort()};
     }
 
     int mqttPort() {

@@ -19,17 +19,17 @@ class SubscriberStatsTest {
 
         assertThat(subscriberStats.distinct()).isEqualTo(1);
         assertThat(subscriberStats.duplicates()).isEqualTo(1);
-        assertThat(subscriberStats.disordered()).isZero();
+        assertThat(subscriberStats.outOfOrder()).isZero();
     }
 
     @Test
     void shouldCountDisorderOfOneEntityOnly() {
         subscriberStats.received(2, 0, 0, MILLI);
         subscriberStats.received(1, 1, 0, MILLI);
-        assertThat(subscriberStats.disordered()).isZero();
+        assertThat(subscriberStats.outOfOrder()).isZero();
 
         subscriberStats.received(0, 0, 0, MILLI);
-        assertThat(subscriberStats.disordered()).isEqualTo(1);
+        assertThat(subscriberStats.outOfOrder()).isEqualTo(1);
     }
 
     @Test

@@ -35,7 +35,7 @@ class ReportTest {
                         "a note",
                         "figure          median         min         max  unit",
                         "router CPU        1.50        1.25        1.75  µs",
-                        "book          expected      actual",
+                        "invariant     expected      actual",
                         "deliveries           3           3",
                         "the books balance",
                         "target router CPU ≤ 1.50 µs: 1.50, met");
@@ -75,7 +75,20 @@ class ReportTest {
 
     @Test
     void shouldNotCallATargetMetThatWasNotMeasured() {
-        assertThat(new Target("x", "ms", 1, Double.NaN).met()).isFalse();
+        assertThat(new Target("x", "ms", 1.0, Double.NaN).met()).isFalse();
+        assertThat(new Target("x", "ms", null, Double.NaN).met()).isFalse();
+    }
+
+    @Test
+    void shouldReportATrackedFigureWithoutALimit() {
+        Result tracked = Result.of(new Scenario("smoke", 17, Map.of()))
+                .target(Target.tracked(CPU))
+                .build();
+
+        assertThat(tracked.meetsTargets()).isTrue();
+        assertThat(Report.text(tracked)).contains("tracked router CPU: 1.50 µs");
+        assertThat(Report.json(tracked)).doesNotContain("limit");
+        assertThat(Report.parse(Report.json(tracked)).targets()).isEqualTo(tracked.targets());
     }
 
     @Test

@@ -2,30 +2,21 @@ package io.hereabouts.perf.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.perf.Balance;
+import io.hereabouts.perf.Benchmarks;
 import io.hereabouts.perf.harness.Invariant;
-import io.hereabouts.perf.harness.Report;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.route.index.IndexBenchmark;
-import io.hereabouts.perf.route.index.IndexParameters;
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Each measurement of a router for real, at a scale where its time says nothing: what counts are its books. */
 class RouterBenchmarksIT {
 
-    private static final int SEED = 17;
-
     /** With one edge it is routed in perf smoke. */
     @Test
     void shouldRouteEachPublicationToEachEdgeOnce() throws Exception {
-        Result result = RouteBenchmark.run(
-                new RouteParameters(SEED, 40_000, 2, 3, 64, 100, 20, List.of(0, 10)),
-                Optional.empty(),
-                System.out::println);
+        Result result = Benchmarks.run("route throughput --records 40000 --rounds 2 --partitions 3 --payload 64"
+                + " --entities 100 --neighborhoods 20 --fan-outs 0,10");
 
-        Balance.assertBalanced(result);
+        Benchmarks.assertValid(result);
         assertThat(result.invariants())
                 .contains(new Invariant("fan-out 0: deliveries", 0, 0))
                 .contains(new Invariant("fan-out 10: deliveries", 3 * 8_000 * 10, 3 * 8_000 * 10));
@@ -33,10 +24,9 @@ class RouterBenchmarksIT {
 
     @Test
     void shouldStartOnWrittenFiltersAndDeliverWhatIsOffered() throws Exception {
-        Result result = SustainBenchmark.run(
-                new SustainParameters(SEED, 50, 10, 200, 1_000, 5, 1, 3, 64), Optional.empty(), System.out::println);
+        Result result = Benchmarks.run("route sustain --neighborhoods 50 --size 10 --entities 200 --rate 1000"
+                + " --seconds 5 --loads 1 --partitions 3 --payload 64");
 
-        System.out.println(Report.text(result));
         assertThat(result.invariants()).hasSize(2).allSatisfy(invariant -> assertThat(invariant.actual())
                 .as(invariant.of())
                 .isEqualTo(invariant.expected())
@@ -46,10 +36,9 @@ class RouterBenchmarksIT {
 
     @Test
     void shouldFindTheSameInTheIndexTheMapAndBothStores() throws Exception {
-        Result result = IndexBenchmark.run(
-                new IndexParameters(SEED, 20_000, List.of(10), List.of(), 1, 256, true), System.out::println);
+        Result result =
+                Benchmarks.run("route index --pairs 20000 --fan-outs 10 --filter-sizes 1000 --rounds 1 --heap 256");
 
-        System.out.println(Report.text(result));
         // the fifth is the index again, asked for entities that are in no neighborhood
         assertThat(result.invariants()).hasSize(5).allSatisfy(invariant -> assertThat(invariant.actual())
                 .as(invariant.of())
@@ -59,12 +48,9 @@ class RouterBenchmarksIT {
 
     @Test
     void shouldGrowWithoutLosingAnything() throws Exception {
-        Result result = ScaleBenchmark.run(
-                new ScaleParameters(SEED, List.of(1, 3), List.of(2), List.of(20), 2, 20_000, 1, 2_000, 64, 2_000, 2),
-                Optional.empty(),
-                System.out::println);
+        Result result = Benchmarks.run("route scale --partitions 1,3 --edges 2 --neighborhoods 20 --instances 2"
+                + " --records 20000 --rounds 1 --entities 2000 --payload 64 --rate 2000 --seconds 2");
 
-        System.out.println(Report.text(result));
         assertThat(result.invariants())
                 .contains(new Invariant("edges 2: deliveries", 2 * 2 * 20_000, 2 * 2 * 20_000))
                 .allSatisfy(b -> assertThat(b.actual()).as(b.of()).isEqualTo(b.expected()));

@@ -8,18 +8,18 @@ import org.junit.jupiter.api.Test;
 
 class ResolveRoundTest {
 
-    private static final ResolveQuery QUESTION = ResolveQuery.of(ResolveCases.ALL.get(0), "zone/1");
+    private static final ResolveQuery QUERY = ResolveQuery.of(ResolveCases.ALL.get(0), "zone/1");
 
     @Test
     void shouldCompareWhateverTheOrder() throws Exception {
         ResolveRound round = new ResolveRound(List.of(q -> List.of("a", "b"), q -> List.of("b", "a")));
         for (int i = 0; i < 3; i++) {
-            round.ask(QUESTION);
+            round.run(QUERY);
         }
 
         assertThat(round.equalAnswers(1)).isEqualTo(3);
         assertThat(round.differences()).isEmpty();
-        assertThat(round.entitiesAnAnswer()).isEqualTo(2.0);
+        assertThat(round.entitiesPerAnswer()).isEqualTo(2.0);
         assertThat(round.millis(1)).isPositive();
     }
 
@@ -27,13 +27,13 @@ class ResolveRoundTest {
     void shouldAskInEveryOrder() throws Exception {
         StringBuilder asked = new StringBuilder();
         ResolveRound round = new ResolveRound(Stream.of("a", "b", "c")
-                .<ResolveCandidate>map(name -> question -> {
+                .<ResolveCandidate>map(name -> query -> {
                     asked.append(name);
                     return List.of();
                 })
                 .toList());
         for (int i = 0; i < 6; i++) {
-            round.ask(QUESTION);
+            round.run(QUERY);
             asked.append(' ');
         }
 
@@ -44,7 +44,7 @@ class ResolveRoundTest {
     void shouldSayWhatDiffers() throws Exception {
         ResolveRound round =
                 new ResolveRound(List.of(q -> List.of("a", "b"), q -> List.of("a", "b"), q -> List.of("a", "c")));
-        round.ask(QUESTION);
+        round.run(QUERY);
 
         assertThat(round.equalAnswers(1)).isEqualTo(1);
         assertThat(round.equalAnswers(2)).isZero();

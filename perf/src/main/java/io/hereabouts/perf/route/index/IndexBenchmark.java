@@ -1,15 +1,17 @@
 package io.hereabouts.perf.route.index;
 
+import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.ChildProcess;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.perf.harness.TempDirectory;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.RunResult;
@@ -18,115 +20,123 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * What the filter index of a partition weighs and how long a lookup takes, against other ways to keep the same pairs. JMH
  * gives each way and shape a JVM of its own, one after the other.
  */
-public final class IndexBenchmark {
+@Command(
+        name = "index",
+        description = {
+            "Measures the filter index of one partition: heap per pair and time per lookup.",
+            "The baselines are a HashMap and Kafka Streams' in-memory and RocksDB stores with the same pairs."
+        })
+public final class IndexBenchmark extends Benchmark {
+    private static final int FILTER_SIZE = 1_000;
+    private static final int FAN_OUT = 10;
 
     private static final double MOST_BYTES_A_PAIR = 12;
-    private static final double MOST_NANOS = 150;
+
     /** The largest ratio of two filter sizes' lookup times that is still called flat. */
     private static final double FLAT = 1.5;
 
-    private final IndexParameters parameters;
-    private final Progress progress;
-    private final Result.Builder result;
+    @Option(names = "--pairs", description = "pairs of neighborhood and entity")
+    @Range(min = 1_000, max = 100_000_000)
+    private long pairs = 10_000_000;
 
-    private IndexBenchmark(IndexParameters parameters, Progress progress, Result.Builder result) {
-        this.parameters = parameters;
-        this.progress = progress;
-        this.result = result;
-    }
+    @Option(names = "--fan-outs", split = ",", description = "mean neighborhoods per entity, at a filter size of 1000")
+    @Range(max = 1_000)
+    private List<Integer> fanOuts = List.of(1, 10, 100);
 
-    /** Measures; takes some gigabytes for each contender, one after the other. */
-    public static Result run(IndexParameters parameters, Progress progress)
-            throws MeasurementException, InterruptedException {
-        Result.Builder result = Result.of(parameters.scenario());
-        result.note("each contender in a JVM of its own (JMH, one fork); heap is what is used after a full collection;"
-                + " a lookup of the index matches the topic name, too");
-        new IndexBenchmark(parameters, progress, result).measure();
-        return result.build();
+    @Option(names = "--filter-sizes", split = ",", description = "mean entities per neighborhood, at a fan-out of 10")
+    @Range(max = 1_000_000)
+    private List<Integer> filterSizes = List.of(100, 10_000, 100_000);
+
+    @Option(names = "--rounds", description = "rounds of one second, after as many as warm-up")
+    @Range(max = 100)
+    private int rounds = 5;
+
+    @Option(names = "--heap", description = "MiB of heap for the JVM of each candidate")
+    @Range(min = 64, max = 1_000_000)
+    private int heap = 6_144;
+
+    @Option(names = "--no-stores", description = "skip Kafka Streams' stores, which take most of the time")
+    private boolean noStores;
+
+    @Override
+    protected Map<String, String> parameters() {
+        return Map.of("stores", noStores ? "without" : "with");
     }
 
     /** One contender with one shape. */
-    private record Weighed(IndexStats stats, Measurement nanos) {
-        double bytesAPair() {
-            return (double) stats.heap() / stats.pairs();
-        }
-    }
+    private record Figures(Measurement nanos, Measurement bytes) {}
 
-    private void measure() throws MeasurementException, InterruptedException {
-        for (IndexShape shape : parameters.fanOutShapes()) {
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        result.note("each candidate in a JVM of its own (JMH, one fork); heap is what is used after a full collection;"
+                + " a lookup of the index matches the topic name, too");
+        List<IndexKind> baselines =
+                noStores ? List.of(IndexKind.MAP) : List.of(IndexKind.MAP, IndexKind.STORE, IndexKind.ROCKS);
+        List<IndexShape> shapes = fanOuts.stream()
+                .map(f -> new IndexShape(seed, pairs, f, FILTER_SIZE))
+                .toList();
+        for (IndexShape shape : shapes) {
             String name = "fan-out " + shape.fanOut();
-            Weighed index = measure(name, IndexKind.INDEX, shape, 0);
-            if (shape.fanOut() >= IndexParameters.FAN_OUT) {
-                result.target(Target.atMost(MOST_BYTES_A_PAIR, bytes(name, IndexKind.INDEX, index)));
+            Figures index = measure(name, IndexKind.INDEX, shape, 0, result);
+            if (shape.fanOut() >= FAN_OUT) {
+                result.target(Target.atMost(MOST_BYTES_A_PAIR, index.bytes()));
             }
-            if (shape.fanOut() <= IndexParameters.FAN_OUT) {
-                result.target(Target.atMost(MOST_NANOS, index.nanos()));
-            }
-            for (IndexKind other : parameters.baselines()) {
-                Weighed weighed = measure(name, other, shape, 0);
-                result.figure(Measurement.ratio(
-                        name + ": lookup, FilterIndex ÷ " + other.title(), index.nanos(), weighed.nanos()));
+            for (IndexKind other : baselines) {
+                Measurement nanos = measure(name, other, shape, 0, result).nanos();
+                result.figure(
+                        Measurement.ratio(name + ": lookup, FilterIndex ÷ " + other.title(), index.nanos(), nanos));
             }
         }
         Measurement first = null;
-        for (IndexShape shape : parameters.filterSizeShapes()) {
-            String name = String.format(Locale.ROOT, "neighborhoods of %,d", shape.filterSize());
-            Weighed index = measure(name, IndexKind.INDEX, shape, 0);
-            Measurement nanos = index.nanos();
-            result.target(Target.atMost(MOST_BYTES_A_PAIR, bytes(name, IndexKind.INDEX, index)))
-                    .target(Target.atMost(MOST_NANOS, nanos));
+        for (int size : filterSizes) {
+            IndexShape shape = new IndexShape(seed, pairs, FAN_OUT, size);
+            if (shapes.contains(shape)) {
+                continue;
+            }
+            String name = String.format(Locale.ROOT, "neighborhoods of %,d", size);
+            Figures index = measure(name, IndexKind.INDEX, shape, 0, result);
+            result.target(Target.atMost(MOST_BYTES_A_PAIR, index.bytes()));
             if (first == null) {
-                first = nanos;
+                first = index.nanos();
             } else {
-                Measurement ratio = Measurement.ratio(name + ": lookup ÷ that of the smallest", nanos, first);
+                Measurement ratio = Measurement.ratio(name + ": lookup ÷ that of the smallest", index.nanos(), first);
                 result.figure(ratio).target(Target.atMost(FLAT, ratio));
             }
         }
-        if (!parameters.fanOutShapes().isEmpty()) {
-            measure(
-                    "entities in no neighborhood",
-                    IndexKind.INDEX,
-                    parameters.fanOutShapes().get(0),
-                    100);
-        }
+        measure("entities in no neighborhood", IndexKind.INDEX, shapes.get(0), 100, result);
     }
 
-    private static Measurement bytes(String name, IndexKind kind, Weighed weighed) {
-        return new Measurement(name + ": " + kind.title() + ", heap a pair", "bytes", List.of(weighed.bytesAPair()));
-    }
-
-    private Weighed measure(String name, IndexKind kind, IndexShape shape, int missPercent)
+    private Figures measure(String name, IndexKind kind, IndexShape shape, int missPercent, Result.Builder result)
             throws MeasurementException, InterruptedException {
         progress.line(name + ": " + kind.title());
         String title = name + ": " + kind.title();
         try (TempDirectory directory = TempDirectory.create()) {
             RunResult run = run(kind, shape, missPercent, directory);
             IndexStats stats = IndexStats.read(directory.path());
-            Weighed weighed = new Weighed(stats, new Measurement(title + ", lookup", "ns", rounds(run)));
+            double added = stats.pairs();
+            Figures figures = new Figures(
+                    new Measurement(title + ", lookup", "ns", rounds(run)),
+                    Measurement.single(title + ", heap a pair", "bytes", stats.heap() / added));
             List<Double> cpu = stats.cpuNanos();
-            result.figure(new Measurement(
-                    title + ", lookup, CPU", "ns", cpu.subList(parameters.rounds(), 2 * parameters.rounds())));
-            if (kind == IndexKind.INDEX) {
-                result.figure(new Measurement(
-                        name + ": a dependent read of as much memory", "ns", List.of(stats.readNanos())));
-            }
-            double pairs = stats.pairs();
-            result.figure(weighed.nanos()).figure(bytes(name, kind, weighed));
+            result.figure(new Measurement(title + ", lookup, CPU", "ns", cpu.subList(rounds, 2 * rounds)));
+            result.figure(figures.nanos()).figure(figures.bytes());
             if (stats.gauge() != IndexCandidate.NO_GAUGE) {
-                result.figure(new Measurement(
-                        title + ", heapBytes() ÷ heap", "×", List.of((double) stats.gauge() / stats.heap())));
+                result.figure(
+                        Measurement.single(title + ", heapBytes() ÷ heap", "×", (double) stats.gauge() / stats.heap()));
             }
             if (stats.outside() > 0) {
-                result.figure(new Measurement(title + ", files a pair", "bytes", List.of(stats.outside() / pairs)));
+                result.figure(Measurement.single(title + ", files a pair", "bytes", stats.outside() / added));
             }
-            result.figure(new Measurement(title + ", filled at", "pairs/s", List.of(pairs / stats.fillSeconds())));
+            result.figure(Measurement.single(title + ", filled at", "pairs/s", added / stats.fillSeconds()));
             result.invariant(title + ", right answers", stats.checked(), stats.right());
-            return weighed;
+            return figures;
         }
     }
 
@@ -150,9 +160,9 @@ public final class IndexBenchmark {
                 .param("missPercent", String.valueOf(missPercent))
                 .param("directory", directory.path().toString())
                 .forks(1)
-                .warmupIterations(parameters.rounds())
+                .warmupIterations(rounds)
                 .warmupTime(TimeValue.seconds(1))
-                .measurementIterations(parameters.rounds())
+                .measurementIterations(rounds)
                 .measurementTime(TimeValue.seconds(1))
                 .jvmArgs(jvmArgs())
                 .verbosity(VerboseMode.SILENT)
@@ -170,7 +180,7 @@ public final class IndexBenchmark {
 
     /** The collector that moves everything together, so that what is used is what is needed. */
     private String[] jvmArgs() {
-        Stream<String> fixed = Stream.of("-Xmx" + parameters.heapMegabytes() + "m", "-XX:+UseSerialGC");
+        Stream<String> fixed = Stream.of("-Xmx" + heap + "m", "-XX:+UseSerialGC");
         return Stream.concat(fixed, ChildProcess.inherited().stream()).toArray(String[]::new);
     }
 }

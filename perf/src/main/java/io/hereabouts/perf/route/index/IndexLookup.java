@@ -82,15 +82,7 @@ public class IndexLookup {
         long heap = Heap.used() - before;
         int right = shape.rightAnswers(filled, CHECKED);
         stats = new IndexStats(
-                added,
-                seconds,
-                heap,
-                filled.heapGauge(),
-                filled.outsideOfHeap(),
-                CHECKED,
-                right,
-                MemoryProbe.readNanos(heap),
-                List.of());
+                added, seconds, heap, filled.heapGauge(), filled.outsideOfHeap(), CHECKED, right, List.of());
     }
 
     /** One lookup, with the few nanoseconds that drawing and writing its id takes. */

@@ -67,7 +67,7 @@ public final class IndexRounds {
         IndexCandidate index = IndexKind.INDEX.open(Path.of(""));
         long added = shape.fill(index);
         double heap = Heap.used() - before;
-        result.figure(new Measurement(title + ", heap a pair", "bytes", List.of(heap / added)))
+        result.figure(Measurement.single(title + ", heap a pair", "bytes", heap / added))
                 .invariant(
                         title + ", right answers at fan-out " + FAN_OUT, CHECKED, shape.rightAnswers(index, CHECKED));
     }

@@ -16,7 +16,6 @@ import java.util.List;
  * @param outside bytes of files
  * @param checked answers that were compared with the rule of dealing
  * @param right how many of them were equal
- * @param readNanos of a read of as much memory at an address that only the read before told, see {@link MemoryProbe}
  * @param cpuNanos CPU time of a lookup in each round, those that are not counted included
  */
 record IndexStats(
@@ -27,14 +26,13 @@ record IndexStats(
         long outside,
         int checked,
         int right,
-        double readNanos,
         List<Double> cpuNanos) {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     private static final String FILE = "facts.json";
 
     IndexStats withCpuNanos(List<Double> rounds) {
-        return new IndexStats(pairs, fillSeconds, heap, gauge, outside, checked, right, readNanos, List.copyOf(rounds));
+        return new IndexStats(pairs, fillSeconds, heap, gauge, outside, checked, right, List.copyOf(rounds));
     }
 
     void write(Path directory) throws IOException {

@@ -1,0 +1,44 @@
+package io.hereabouts.perf;
+
+import io.hereabouts.perf.harness.Report;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code perf compare}: two results of one benchmark side by side. */
+@Command(
+        name = "compare",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Compares two results that --out has written.",
+            "Exit code 1 if a target or tracked figure became worse, or the later result violates an invariant."
+        })
+final class CompareCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "BEFORE", description = "the earlier result, a JSON file")
+    private Path before = Path.of("");
+
+    @Parameters(index = "1", paramLabel = "AFTER", description = "the later one")
+    private Path after = Path.of("");
+
+    @Option(names = "--tolerance", description = "factor by which a figure may grow; default ${DEFAULT-VALUE}")
+    private double tolerance = Comparison.DEFAULT_TOLERANCE;
+
+    @Override
+    public Integer call() {
+        try {
+            Comparison comparison = Comparison.of(Report.read(before), Report.read(after), tolerance);
+            spec.commandLine().getOut().println(comparison.text().stripTrailing());
+            return comparison.worse().isEmpty() ? 0 : 1;
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+}

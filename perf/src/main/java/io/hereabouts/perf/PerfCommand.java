@@ -1,0 +1,44 @@
+package io.hereabouts.perf;
+
+import io.hereabouts.perf.chaos.ChaosCommand;
+import io.hereabouts.perf.e2e.E2eCommand;
+import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.perf.papers.PapersCommand;
+import io.hereabouts.perf.route.RouteCommand;
+import io.hereabouts.perf.world.WorldModelCommand;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** {@code perf}: all benchmarks, the chaos test and the comparison of results. */
+@Command(
+        name = "perf",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Measures against a baseline in the same run; see docs/guides/benchmarking.md.",
+            "Exit code 1 if an invariant is violated, such as a message lost or duplicated."
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            RouteCommand.class,
+            E2eCommand.class,
+            WorldModelCommand.class,
+            ChaosCommand.class,
+            PapersCommand.class,
+            SmokeCommand.class,
+            CompareCommand.class
+        })
+public final class PerfCommand {
+    /** The benchmark of {@code perf <command> <more>}, ready to run; {@code command} is split at spaces. */
+    static Benchmark parse(PrintWriter progress, String command, List<String> more) {
+        String[] arguments =
+                Stream.concat(Stream.of(command.split(" ", -1)), more.stream()).toArray(String[]::new);
+        List<CommandLine> path = new CommandLine(new PerfCommand())
+                .setErr(progress)
+                .parseArgs(arguments)
+                .asCommandLineList();
+        return path.get(path.size() - 1).getCommand();
+    }
+}

@@ -1,0 +1,31 @@
+package io.hereabouts.perf.e2e;
+
+import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.perf.harness.Range;
+import io.hereabouts.replay.mqtt.MqttAddress;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of a benchmark that compares the stack with a plain broker. */
+final class BaselineOptions implements Benchmark.Options {
+    @Option(names = "--plain", paramLabel = "HOST:PORT", description = "a running broker without Hereabouts")
+    private @Nullable String plain;
+
+    @Option(
+            names = {"-q", "--qos"},
+            description = "QoS of publications and subscriptions")
+    @Range(min = 0, max = 1)
+    int qos = 1;
+
+    /** The running plain broker, if one was named. */
+    Optional<MqttAddress> plain() {
+        return Optional.ofNullable(plain).map(MqttAddress::parse);
+    }
+
+    @Override
+    public Map<String, String> parameters() {
+        return plain().map(address -> Map.of("plain", address.toString())).orElse(Map.of());
+    }
+}

@@ -1,0 +1,17 @@
+package io.hereabouts.perf.e2e;
+
+import picocli.CommandLine.Command;
+
+/** {@code perf e2e}: groups the benchmarks of this package. */
+@Command(
+        name = "e2e",
+        mixinStandardHelpOptions = true,
+        description = "Measures from MQTT client to MQTT client.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            PublishBenchmark.class,
+            SubscribeBenchmark.class,
+            FloodBenchmark.class,
+            AlternativesBenchmark.class
+        })
+public final class E2eCommand {}

@@ -1,0 +1,166 @@
+package io.hereabouts.perf.harness;
+
+import io.hereabouts.launcher.ShutdownHook;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * A subcommand of {@code perf} that measures. Subclasses declare their options and implement {@link #measure}; this class
+ * validates the options, records them as the {@link Scenario}, reports the result and decides the exit code. An instance
+ * runs once, on one thread.
+ */
+@Command(mixinStandardHelpOptions = true, showDefaultValues = true)
+public abstract class Benchmark implements Callable<Integer> {
+    @Option(names = "--seed", description = "seed of all random choices")
+    protected long seed = 17;
+
+    @Option(names = "--json", description = "print JSON instead of tables")
+    private boolean json;
+
+    @Option(names = "--out", paramLabel = "FILE", description = "also write JSON to this file")
+    private @Nullable Path out;
+
+    @Option(names = "--plot", paramLabel = "DIR", description = "also draw charts into this directory, as SVG and PNG")
+    private @Nullable Path plot;
+
+    @Option(names = "--check", description = "exit code 1 if a target is missed")
+    private boolean check;
+
+    @Spec
+    private CommandSpec spec;
+
+    /** Prints to standard error. */
+    protected final Progress progress = line -> err().println(line);
+
+    /** A mixin with options that {@link Range} cannot describe. */
+    public interface Options {
+        /**
+         * Validates the options and returns what the scenario records of them, without secrets.
+         *
+         * @throws IllegalArgumentException naming the option that is wrong
+         */
+        Map<String, String> parameters();
+    }
+
+    /** Runs the benchmark and adds its figures, invariants and targets. */
+    protected abstract void measure(Result.Builder result) throws MeasurementException, InterruptedException;
+
+    /** As {@link Options#parameters}, for the benchmark's own options. */
+    protected Map<String, String> parameters() {
+        return Map.of();
+    }
+
+    /** Whether a result whose invariants hold gives exit code 0. */
+    protected boolean accepts(Result result) {
+        return !check || result.meetsTargets();
+    }
+
+    /** Standard error. */
+    protected final PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+
+    /**
+     * Measures without reporting.
+     *
+     * @throws ParameterException if options are wrong
+     * @throws MeasurementException if something does not start, refuses a request or stalls
+     */
+    public final Result run() throws MeasurementException, InterruptedException {
+        Result.Builder result = Result.of(scenario());
+        measure(result);
+        return result.build();
+    }
+
+    @Override
+    public final Integer call() throws MeasurementException {
+        // on Ctrl-C, too, child processes are stopped and temporary entities are deleted
+        ShutdownHook shutdown = ShutdownHook.onSignal(Thread.currentThread()::interrupt);
+        try {
+            Result result = run();
+            report(result);
+            return accepts(result) && result.invariantsHold() ? 0 : 1;
+        } catch (InterruptedException e) {
+            throw new MeasurementException("interrupted");
+        } finally {
+            shutdown.complete();
+        }
+    }
+
+    private Scenario scenario() {
+        try {
+            Map<String, String> parameters = rangedOptions();
+            parameters.putAll(parameters());
+            for (CommandSpec mixin : spec.mixins().values()) {
+                if (mixin.userObject() instanceof Options options) {
+                    parameters.putAll(options.parameters());
+                }
+            }
+            return new Scenario(spec.qualifiedName().replaceFirst(".*perf ", ""), seed, parameters);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** The values of all options with a {@link Range}; all that are outside of it are reported together. */
+    private Map<String, String> rangedOptions() {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        List<String> problems = new ArrayList<>();
+        for (OptionSpec option : spec.options()) {
+            Range range = option.userObject() instanceof Field field ? field.getAnnotation(Range.class) : null;
+            if (range == null) {
+                continue;
+            }
+            Object given = option.getValue();
+            List<?> values = given instanceof List<?> list ? list : List.of(given);
+            values.stream()
+                    .map(value -> ((Number) value).longValue())
+                    .filter(value -> value < range.min() || value > range.max())
+                    .forEach(value -> problems.add(option.longestName() + " is " + value + ", expected " + range.min()
+                            + " to " + range.max()));
+            parameters.put(option.longestName().substring(2), commaSeparated(values));
+        }
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException(String.join("; ", problems));
+        }
+        return parameters;
+    }
+
+    /** A list as it is given on the command line. */
+    protected static String commaSeparated(List<?> values) {
+        return values.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    private void report(Result result) throws MeasurementException {
+        String document = Report.json(result);
+        spec.commandLine()
+                .getOut()
+                .println(json ? document : Report.text(result).stripTrailing());
+        try {
+            if (out != null) {
+                Files.writeString(out, document + System.lineSeparator());
+            }
+            if (plot != null) {
+                Plots.write(result, plot);
+            }
+        } catch (IOException e) {
+            throw new MeasurementException("cannot write the result to --out or --plot", e);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.hereabouts.perf.route;
+
+import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.settings.InvalidSettingsException;
+import io.hereabouts.schemas.settings.Settings;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The option that chooses the Kafka of a benchmark. Client settings, such as those for security, come from the environment. */
+public final class KafkaOptions implements Benchmark.Options {
+    @Option(names = "--kafka", paramLabel = "HOST:PORT", description = "a running Kafka; default: one is started")
+    private @Nullable String servers;
+
+    /** The running Kafka; empty if one is to be started. */
+    public Optional<KafkaConnection> running() {
+        if (servers == null) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Settings.kafka(
+                    Settings.load(Optional.empty(), Map.of("kafka.bootstrap-servers", servers), System.getenv())));
+        } catch (InvalidSettingsException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Map<String, String> parameters() {
+        return running().map(kafka -> Map.of("kafka", kafka.bootstrapServers())).orElse(Map.of());
+    }
+}

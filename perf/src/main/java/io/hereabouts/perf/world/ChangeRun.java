@@ -1,0 +1,234 @@
+package io.hereabouts.perf.world;
+
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.perf.harness.GridWorld;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Target;
+import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+
+/**
+ * What a change of the world costs while many neighborhoods are subscribed. A road moves from one zone into another while
+ * its state is published every millisecond: how many neighborhoods are resolved again, and how long it takes from the
+ * commit to the first delivery by the new set, beside one resolution and beside a delivery while nothing changes. What is
+ * published before the change must come by the old neighborhood and what is published after it by the new one; what is
+ * published between them by one of the two, by both or by none, for each follows the world by itself.
+ */
+final class ChangeRun implements AutoCloseable {
+
+    private static final String TOPIC = "state";
+    private static final int SUBSCRIBERS = 10;
+    private static final long ARRIVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final double MOST_AFFECTED = 4;
+
+    private final int neighborhoods;
+    private final int changes;
+    private final Progress progress;
+    private final GridWorld world;
+    private final MeterRegistry meters;
+    private final Arrivals arrivals = new Arrivals();
+    private final List<MqttClient> clients = new ArrayList<>();
+    private int published;
+    private int probes;
+    private int probesDelivered;
+    private int refused;
+
+    /** A run over a stack that holds this world and reports to these meters, with {@code changes} per round. */
+    ChangeRun(GridWorld world, MeterRegistry meters, int neighborhoods, int changes, Progress progress) {
+        this.world = world;
+        this.meters = meters;
+        this.neighborhoods = neighborhoods;
+        this.changes = changes;
+        this.progress = progress;
+    }
+
+    void measure(MqttAddress edge, WorldTarget target, int roundCount, Result.Builder result)
+            throws MeasurementException, InterruptedException, WorldUnavailableException {
+        subscribe(edge);
+        MqttClient publisher = MqttClient.connect(edge, "perf-publisher", message -> {});
+        clients.add(publisher);
+        List<Round> rounds = new ArrayList<>();
+        for (int r = 0; r <= roundCount; r++) {
+            Round round = round(publisher, target);
+            progress.line(String.format(
+                    Locale.ROOT,
+                    "%s: first delivery by the new set after p50 %.2f ms",
+                    Progress.round(r, roundCount),
+                    millis(round.switches, 50)));
+            if (r > 0) {
+                rounds.add(round);
+            }
+        }
+        report(rounds, result);
+    }
+
+    /** What one round found. */
+    private static final class Round {
+        final Histogram switches = new Histogram(3);
+        final Histogram quiet = new Histogram(3);
+        double examined;
+        double affected;
+        double examineMillis;
+        double resolutionMillis;
+    }
+
+    private void subscribe(MqttAddress edge) throws MeasurementException, InterruptedException {
+        progress.line("subscribing to " + neighborhoods + " neighborhoods");
+        long begin = System.nanoTime();
+        ExecutorService threads = Executors.newFixedThreadPool(SUBSCRIBERS);
+        try {
+            List<Future<Integer>> shares = new ArrayList<>();
+            for (int s = 0; s < SUBSCRIBERS; s++) {
+                MqttClient client = MqttClient.connect(edge, "perf-subscriber-" + s, arrivals::received);
+                clients.add(client);
+                int first = s;
+                shares.add(threads.submit(() -> subscribe(client, first)));
+            }
+            for (Future<Integer> share : shares) {
+                refused += share.get();
+            }
+        } catch (ExecutionException e) {
+            throw new MeasurementException("cannot subscribe", e.getCause() == null ? e : e.getCause());
+        } finally {
+            threads.shutdownNow();
+        }
+        progress.line(String.format(Locale.ROOT, "subscribed after %.1f s", (System.nanoTime() - begin) / 1e9));
+    }
+
+    /** How many were refused. */
+    private int subscribe(MqttClient client, int first) throws MeasurementException, InterruptedException {
+        int refusals = 0;
+        for (int zone = first; zone < neighborhoods; zone += SUBSCRIBERS) {
+            refusals += client.subscribe(TOPIC, 1, world.descriptor(zone), name(zone))
+                            .refused()
+                    ? 1
+                    : 0;
+        }
+        return refusals;
+    }
+
+    private Round round(MqttClient publisher, WorldTarget target)
+            throws MeasurementException, InterruptedException, WorldUnavailableException {
+        Round round = new Round();
+        double spared = count("spared");
+        double affected = count("affected");
+        Timer examinations = meters.timer("hereabouts.resolver.world.changes");
+        Timer resolutions = meters.timer("hereabouts.resolver.resolutions", "outcome", "resolved");
+        double examineMillis = examinations.totalTime(TimeUnit.MILLISECONDS);
+        double resolutionMillis = resolutions.totalTime(TimeUnit.MILLISECONDS);
+        long resolved = resolutions.count();
+        for (int c = 0; c < changes; c++) {
+            change(publisher, target, round);
+        }
+
+        round.affected = (count("affected") - affected) / changes;
+        round.examined = (count("spared") - spared) / changes + round.affected;
+        round.examineMillis = (examinations.totalTime(TimeUnit.MILLISECONDS) - examineMillis) / changes;
+        round.resolutionMillis = (resolutions.totalTime(TimeUnit.MILLISECONDS) - resolutionMillis)
+                / Math.max(1, resolutions.count() - resolved);
+        return round;
+    }
+
+    private void change(MqttClient publisher, WorldTarget target, Round round)
+            throws MeasurementException, InterruptedException, WorldUnavailableException {
+        int road = world.someRoad();
+        arrivals.watch(name(world.zoneOf(road)));
+        long sent = System.nanoTime();
+        verifyDelivery(publisher, road);
+        round.quiet.recordValue((arrivals.lastAt() - sent) / 1_000);
+
+        target.upsert(world.move(road));
+        arrivals.watch(name(world.zoneOf(road)));
+        target.finish();
+        long committed = System.nanoTime();
+        while (!arrivals.any()) {
+            publish(publisher, road);
+            if (System.nanoTime() - committed > ARRIVAL_NANOS) {
+                throw new MeasurementException("the stack does not follow the world");
+            }
+            TimeUnit.MILLISECONDS.sleep(1);
+        }
+        round.switches.recordValue(Math.max(0, arrivals.firstAt() - committed) / 1_000);
+        verifyDelivery(publisher, road);
+    }
+
+    /** Publishes once; it must come by the neighborhood that the road is in. */
+    private void verifyDelivery(MqttClient publisher, int road) throws InterruptedException {
+        int number = publish(publisher, road);
+        probes++;
+        probesDelivered += arrivals.await(number, ARRIVAL_NANOS) ? 1 : 0;
+    }
+
+    private int publish(MqttClient publisher, int road) {
+        int number = published++;
+        var unused = publisher.publish(Mqtt5Publish.builder()
+                .topic(TOPIC)
+                .qos(MqttClient.qos(1))
+                .payload(String.valueOf(number).getBytes(StandardCharsets.UTF_8))
+                .userProperties(MqttClient.about(world.id(road)))
+                .build());
+        return number;
+    }
+
+    private void report(List<Round> rounds, Result.Builder result) {
+        Measurement switches = Measurement.each(
+                "commit to first delivery by the new set: p50", "ms", rounds, r -> millis(r.switches, 50));
+        Measurement resolution = Measurement.each("one resolution", "ms", rounds, r -> r.resolutionMillis);
+        Measurement quiet =
+                Measurement.each("a delivery while nothing changes: p50", "ms", rounds, r -> millis(r.quiet, 50));
+        Measurement affected =
+                Measurement.each("neighborhoods resolved again for a change", "", rounds, r -> r.affected);
+        result.note("a stack in this process, its world in memory; one road moves in each change")
+                .figure(Measurement.each("neighborhoods looked at for a change", "", rounds, r -> r.examined))
+                .figure(affected)
+                .figure(Measurement.each("looking at them", "ms", rounds, r -> r.examineMillis))
+                .figure(resolution)
+                .figure(quiet)
+                .figure(switches)
+                .figure(Measurement.each(
+                        "commit to first delivery by the new set: p99", "ms", rounds, r -> millis(r.switches, 99)))
+                .figure(Measurement.ratio("commit to first delivery, ÷ one resolution", switches, resolution))
+                .figure(Measurement.ratio("commit to first delivery, ÷ a delivery", switches, quiet))
+                .target(Target.atMost(MOST_AFFECTED, affected))
+                .invariant("neighborhoods refused", 0, refused)
+                .invariant("publications before and after a change", probes, probesDelivered);
+    }
+
+    private double count(String outcome) {
+        Counter counter = meters.find("hereabouts.resolver.footprints")
+                .tag("outcome", outcome)
+                .counter();
+        return counter == null ? 0 : counter.count();
+    }
+
+    private static String name(int zone) {
+        return "n" + zone;
+    }
+
+    private static double millis(Histogram micros, double percentile) {
+        return micros.getValueAtPercentile(percentile) / 1e3;
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(MqttClient::close);
+    }
+}
