@@ -43,7 +43,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -55,40 +54,25 @@ import org.jspecify.annotations.Nullable;
 /** A Kafka that all tests share, topics and edges of one test's own, and clients. */
 final class EdgeStack implements AutoCloseable {
 
-    private static final AtomicInteger STACKS = new AtomicInteger();
-
-    /** Started by the first test that needs it, for all that JUnit runs in one go; {@link SharedKafkaEnd} stops it. */
-    static final class SharedKafka {
-        private static @Nullable TestKafka kafka;
-
-        private SharedKafka() {}
-
-        static synchronized TestKafka get() {
-            TestKafka running = kafka == null ? TestKafka.start() : kafka;
-            kafka = running;
-            return running;
-        }
-
-        static synchronized void stop() {
-            if (kafka != null) {
-                kafka.close();
-                kafka = null;
-            }
-        }
-    }
-
     final KafkaConnection kafka;
     final TopicCatalogue topics;
     final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final Deque<Runnable> closers = new ArrayDeque<>();
 
     EdgeStack() {
-        this(KafkaConnection.to(SharedKafka.get().bootstrapServers()));
+        this(TestKafka.shared());
     }
 
-    EdgeStack(KafkaConnection kafka) {
+    /** Closes the broker with the stack. */
+    EdgeStack(TestKafka broker) {
+        this(broker, KafkaConnection.to(broker.bootstrapServers()));
+    }
+
+    /** Reaches the broker by another way, such as a proxy. */
+    EdgeStack(TestKafka broker, KafkaConnection kafka) {
+        closers.push(broker::close);
         this.kafka = kafka;
-        this.topics = new TopicCatalogue("s" + STACKS.incrementAndGet() + ".", 3, (short) 1, Duration.ofHours(1));
+        this.topics = new TopicCatalogue(broker.prefix(), 3, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         } catch (Exception e) {

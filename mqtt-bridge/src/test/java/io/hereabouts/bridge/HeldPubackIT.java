@@ -8,7 +8,6 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
 import com.hivemq.extension.sdk.api.services.Services;
 import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.bridge.publish.CarriedTopics;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.testkit.kafka.TestKafka;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +21,7 @@ class HeldPubackIT {
     @Test
     void shouldHonourADisconnectAndLeaveAPublishToBeSentAgain() {
         TestKafka kafka = TestKafka.start();
-        try (EdgeStack stack = new EdgeStack(KafkaConnection.to(kafka.bootstrapServers()))) {
+        try (EdgeStack stack = new EdgeStack(kafka)) {
             Edge edge = stack.edge("e", b -> b.carry(CarriedTopics.of(List.of("carried")))
                     .limits(EdgeStack.waitingForKafka(Duration.ofSeconds(5))));
             Client leaves = withWill(edge, "leaves");

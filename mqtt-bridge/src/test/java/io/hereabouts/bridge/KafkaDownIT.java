@@ -39,7 +39,7 @@ class KafkaDownIT {
     @Test
     void shouldNeverAcknowledgeWhatKafkaDoesNotHave() {
         TestKafka kafka = TestKafka.start();
-        try (EdgeStack stack = new EdgeStack(KafkaConnection.to(kafka.bootstrapServers()))) {
+        try (EdgeStack stack = new EdgeStack(kafka)) {
             Edge edge = stack.edge("e", b -> b.carry(CarriedTopics.of(List.of("plain/carried")))
                     .limits(EdgeStack.waitingForKafka(Duration.ofSeconds(3))));
             Client client = stack.client(edge, "c");
@@ -124,7 +124,8 @@ class KafkaDownIT {
     /** Whoever is new to Kafka has to take the line that is cut; the others know their way. */
     @Test
     void shouldFollowTheSecurityFileWhileTheWorldCannotBeRead(@TempDir Path folder) throws Exception {
-        String kafka = EdgeStack.SharedKafka.get().bootstrapServers();
+        TestKafka broker = TestKafka.shared();
+        String kafka = broker.bootstrapServers();
         ListAppender<ILoggingEvent> failures = new ListAppender<>();
         failures.start();
         Logger logger = (Logger) LoggerFactory.getLogger(EdgeAccess.class);
@@ -133,8 +134,11 @@ class KafkaDownIT {
                         FaultProxy.to("localhost", Integer.parseInt(kafka.substring(kafka.lastIndexOf(':') + 1)));
                 SecuredStack secured = new SecuredStack(
                         folder,
-                        new EdgeStack(new KafkaConnection(
-                                "127.0.0.1:" + line.port(), Map.of("consumer.default.api.timeout.ms", "5000"))))) {
+                        new EdgeStack(
+                                broker,
+                                new KafkaConnection(
+                                        "127.0.0.1:" + line.port(),
+                                        Map.of("consumer.default.api.timeout.ms", "5000"))))) {
             String byCategory = secured.text();
             secured.replace(byCategory.replaceAll("(?m)^.*works/#.*\n", ""));
             Edge edge = secured.another("another");

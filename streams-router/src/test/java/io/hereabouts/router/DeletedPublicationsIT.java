@@ -49,7 +49,7 @@ class DeletedPublicationsIT {
 
     @BeforeAll
     static void start() {
-        broker = TestKafka.start();
+        broker = TestKafka.shared();
         kafka = KafkaConnection.to(broker.bootstrapServers());
     }
 
@@ -61,7 +61,7 @@ class DeletedPublicationsIT {
     /** An edge that is interested in both entities, each of which has a partition of its own. */
     @BeforeEach
     void prepare() throws Exception {
-        topics = new TopicCatalogue(UUID.randomUUID() + ".", 2, (short) 1, Duration.ofHours(1));
+        topics = new TopicCatalogue(broker.prefix() + UUID.randomUUID() + ".", 2, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         }

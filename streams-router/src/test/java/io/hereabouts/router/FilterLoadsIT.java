@@ -31,7 +31,7 @@ class FilterLoadsIT {
 
     @BeforeAll
     static void startKafka() throws Exception {
-        broker = TestKafka.start();
+        broker = TestKafka.shared();
         kafka = KafkaConnection.to(broker.bootstrapServers());
     }
 
@@ -92,7 +92,8 @@ class FilterLoadsIT {
     }
 
     private static RouterConfig config(String prefix, int partitions) throws Exception {
-        TopicCatalogue topics = new TopicCatalogue(prefix, partitions, (short) 1, Duration.ofHours(1));
+        TopicCatalogue topics =
+                new TopicCatalogue(broker.prefix() + prefix, partitions, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         }

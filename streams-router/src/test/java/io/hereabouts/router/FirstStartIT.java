@@ -27,7 +27,7 @@ class FirstStartIT {
 
     @BeforeAll
     static void start() {
-        broker = TestKafka.start();
+        broker = TestKafka.shared();
         kafka = KafkaConnection.to(broker.bootstrapServers());
     }
 
@@ -38,7 +38,7 @@ class FirstStartIT {
 
     @Test
     void shouldRouteWhatWaitedAndAnswerInterestsThatWaited() throws Exception {
-        TopicCatalogue topics = new TopicCatalogue("first.", 4, (short) 1, Duration.ofHours(1));
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "first.", 4, (short) 1, Duration.ofHours(1));
         try (TestEdge edge = prepare(topics, NEIGHBORHOODS)) {
             Router router = Router.launch(RouterConfig.defaults(kafka, topics), new SimpleMeterRegistry());
             edge.await("all applied", LONG, () -> edge.book().appliedCount() == NEIGHBORHOODS);
@@ -67,7 +67,7 @@ class FirstStartIT {
     }
 
     private static int receivedFromTheEndOfFilters(String prefix, Router.LoaderChoice loader) throws Exception {
-        TopicCatalogue topics = new TopicCatalogue(prefix, 4, (short) 1, Duration.ofHours(1));
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + prefix, 4, (short) 1, Duration.ofHours(1));
         RouterConfig config = RouterConfig.builder(kafka, topics)
                 .commitInterval(Duration.ofMillis(100))
                 .build();

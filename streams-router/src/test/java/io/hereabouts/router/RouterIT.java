@@ -44,7 +44,7 @@ class RouterIT {
 
     @BeforeAll
     static void start() {
-        broker = TestKafka.start(Map.of("group.min.session.timeout.ms", "500"));
+        broker = TestKafka.shared();
         kafka = KafkaConnection.to(broker.bootstrapServers());
     }
 
@@ -54,7 +54,7 @@ class RouterIT {
     }
 
     private static TopicCatalogue topics(String prefix) throws Exception {
-        TopicCatalogue topics = new TopicCatalogue(prefix, 3, (short) 1, Duration.ofHours(1));
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + prefix, 3, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         }
@@ -257,13 +257,13 @@ class RouterIT {
 
     @Test
     void shouldRefuseToStartWithoutTheRightKafkaTopicsAndSayWhatToDo() throws Exception {
-        TopicCatalogue missing = new TopicCatalogue("missing.", 3, (short) 1, Duration.ofHours(1));
+        TopicCatalogue missing = new TopicCatalogue(broker.prefix() + "missing.", 3, (short) 1, Duration.ofHours(1));
         assertThatThrownBy(() -> Router.launch(RouterConfig.defaults(kafka, missing), new SimpleMeterRegistry()))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContainingAll("missing.publications", "missing.filters", "hereabouts topics init");
 
         topics("unequal.");
-        TopicCatalogue more = new TopicCatalogue("unequal.", 4, (short) 1, Duration.ofHours(1));
+        TopicCatalogue more = new TopicCatalogue(broker.prefix() + "unequal.", 4, (short) 1, Duration.ofHours(1));
         assertThatThrownBy(() -> Router.launch(RouterConfig.defaults(kafka, more), new SimpleMeterRegistry()))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContainingAll("has 3 partitions, expected 4", "hereabouts topics expand --partitions 4");

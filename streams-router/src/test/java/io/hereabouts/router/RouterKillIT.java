@@ -8,7 +8,6 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.process.ChildProcess;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Random;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterAll;
@@ -31,9 +30,7 @@ class RouterKillIT {
 
     @BeforeAll
     static void start() {
-        broker = TestKafka.start(Map.of(
-                "group.min.session.timeout.ms", "500",
-                "transaction.abort.timed.out.transaction.cleanup.interval.ms", "500"));
+        broker = TestKafka.shared();
         kafka = KafkaConnection.to(broker.bootstrapServers());
     }
 
@@ -78,7 +75,7 @@ class RouterKillIT {
     private static Trial run(String prefix, int kills, boolean loads, Guarantee guarantee) throws Exception {
         long seed = Long.getLong("hereabouts.router.seed", new Random().nextLong());
         System.out.println("RouterKillIT: random seed " + seed);
-        TopicCatalogue topics = new TopicCatalogue(prefix, 4, (short) 1, Duration.ofHours(1));
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + prefix, 4, (short) 1, Duration.ofHours(1));
         Trial trial = new Trial(kafka, topics, seed);
         ChildProcess router = RouterMain.prepare(kafka, topics, loads, guarantee);
         ChildProcess next = RouterMain.prepare(kafka, topics, loads, guarantee);

@@ -37,7 +37,7 @@ class RouterTakeoverIT {
 
     @BeforeAll
     static void start() {
-        broker = TestKafka.start(Map.of("group.min.session.timeout.ms", "500"));
+        broker = TestKafka.shared();
         kafka = KafkaConnection.to(broker.bootstrapServers());
     }
 
@@ -49,7 +49,7 @@ class RouterTakeoverIT {
     @Test
     void shouldMissNothingWhilePartitionsMoveBetweenTwoRouters() throws Exception {
         long seed = newSeed();
-        TopicCatalogue topics = new TopicCatalogue("two.", 6, (short) 1, Duration.ofHours(1));
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "two.", 6, (short) 1, Duration.ofHours(1));
         try (Trial trial = new Trial(kafka, topics, seed)) {
             Router first = launch(topics);
             first.awaitRunning(START);
@@ -79,7 +79,7 @@ class RouterTakeoverIT {
     @Test
     void shouldMissNothingWhenAStalledOwnerWakes() throws Exception {
         long seed = newSeed();
-        TopicCatalogue topics = new TopicCatalogue("stall.", 4, (short) 1, Duration.ofHours(1));
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "stall.", 4, (short) 1, Duration.ofHours(1));
         try (Trial trial = new Trial(kafka, topics, seed);
                 ChildProcess a = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE);
                 ChildProcess b = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE)) {
@@ -108,7 +108,7 @@ class RouterTakeoverIT {
     /** As one does that was given a partition, stood still before it announced itself, and was replaced meanwhile. */
     @Test
     void shouldReportWhatIsAppliedAgainAfterAFormerOwnerAnnouncedItself() throws Exception {
-        TopicCatalogue topics = new TopicCatalogue("late.", 1, (short) 1, Duration.ofHours(1));
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "late.", 1, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         }
@@ -140,7 +140,7 @@ class RouterTakeoverIT {
     /** As when partitions grow, and the growth ends before all of them are loaded. */
     @Test
     void shouldLeavePublicationsUntilItIsReleasedAndThenUntilTheirPartitionIsLoaded() throws Exception {
-        TopicCatalogue topics = new TopicCatalogue("held.", 3, (short) 1, Duration.ofHours(1));
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "held.", 3, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         }

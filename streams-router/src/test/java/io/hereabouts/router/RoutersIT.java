@@ -16,22 +16,25 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class RoutersIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final TopicCatalogue topics = TopicCatalogue.withPartitions(1);
+    @AutoClose
+    private final TestKafka broker = TestKafka.shared();
+
+    private final TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 1, (short) 1, Duration.ofDays(1));
     private final Generations switched =
             Generations.only(topics.generation()).preparing(2).switched();
 
     @Test
     void shouldShowThatPublicationsWaitUntilAGrowthIsFinished() throws Exception {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
-        try (TestKafka broker = TestKafka.start();
-                Started started = new Started()) {
-            KafkaConnection kafka = withBothGenerations(broker);
+        try (Started started = new Started()) {
+            KafkaConnection kafka = withBothGenerations();
             started.add(Routers.launch(RouterConfig.defaults(kafka, topics), meters));
             Gauge switching = meters.get("hereabouts.router.switching").gauge();
             assertThat(switching.value()).isZero();
@@ -54,9 +57,8 @@ class RoutersIT {
             mayLoad.join();
             return takeOver.applyAsLong(sink);
         });
-        try (TestKafka broker = TestKafka.start();
-                Started started = new Started()) {
-            KafkaConnection kafka = withBothGenerations(broker);
+        try (Started started = new Started()) {
+            KafkaConnection kafka = withBothGenerations();
             RouterConfig config = RouterConfig.defaults(kafka, topics);
             started.add(Router.launch(config, new SimpleMeterRegistry(), stuck));
             assertThat(loads).succeedsWithin(SOON);
@@ -74,7 +76,7 @@ class RoutersIT {
         }
     }
 
-    private KafkaConnection withBothGenerations(TestKafka broker) throws Exception {
+    private KafkaConnection withBothGenerations() throws Exception {
         KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());

@@ -33,11 +33,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class LeaseClaimIT {
 
-    private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
+    private static final TestKafka KAFKA = TestKafka.shared();
+    private static final TopicCatalogue TOPICS = new TopicCatalogue(KAFKA.prefix(), 1, (short) 1, Duration.ofDays(1));
     private static final Duration AT_ONCE = Duration.ofMillis(1);
     private static final Duration PATIENT = Duration.ofSeconds(30);
 
-    private static final TestKafka KAFKA = TestKafka.start();
     private static final KafkaConnection CONNECTION = KafkaConnection.to(KAFKA.bootstrapServers());
 
     @BeforeAll

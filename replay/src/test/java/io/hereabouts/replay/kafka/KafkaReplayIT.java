@@ -1,6 +1,5 @@
 package io.hereabouts.replay.kafka;
 
-import static io.hereabouts.replay.kafka.ReplayKafka.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -70,7 +69,7 @@ class KafkaReplayIT {
                 String entity = new String(record.key(), StandardCharsets.UTF_8);
                 Publication publication = Framing.decode(record.value(), Publication.class);
                 assertThat(record.partition())
-                        .isEqualTo(Partitions.partitionOf(EntityId.of(entity), TOPICS.partitions()));
+                        .isEqualTo(Partitions.partitionOf(EntityId.of(entity), kafka.topics.partitions()));
                 assertThat(publication.getTopic()).isEqualTo("s/" + entity);
                 assertThat(publication.getEventTime()).isGreaterThanOrEqualTo(last.getOrDefault(entity, -1L));
                 last.put(entity, publication.getEventTime());
@@ -86,20 +85,20 @@ class KafkaReplayIT {
     void shouldGoToTheNextGenerationBehindAllThatItSent() throws Exception {
         try (ReplayKafka kafka = new ReplayKafka()) {
             KafkaConnection connection = kafka.connection();
-            Generations preparing = Generations.only(TOPICS.generation()).preparing(9);
-            TopicCatalogue next = TOPICS.at(preparing.next().orElseThrow());
-            try (TopicAdmin admin = new TopicAdmin(connection, TOPICS)) {
-                admin.create(TOPICS.fixed());
+            Generations preparing = Generations.only(kafka.topics.generation()).preparing(9);
+            TopicCatalogue next = kafka.topics.at(preparing.next().orElseThrow());
+            try (TopicAdmin admin = new TopicAdmin(connection, kafka.topics)) {
+                admin.create(kafka.topics.fixed());
                 admin.create(next.ofGeneration());
             }
-            GenerationsTopic.write(connection, TOPICS, preparing);
+            GenerationsTopic.write(connection, kafka.topics, preparing);
             int sent = 0;
             try (KafkaPublicationSink sink =
-                    KafkaPublicationSink.open(connection, TOPICS, 10, Duration.ofSeconds(30))) {
+                    KafkaPublicationSink.open(connection, kafka.topics, 10, Duration.ofSeconds(30))) {
                 for (; sent < 500; sent++) {
                     sink.send(EntityId.of("e" + sent % 7), publication(sent));
                 }
-                GenerationsTopic.write(connection, TOPICS, preparing.switched());
+                GenerationsTopic.write(connection, kafka.topics, preparing.switched());
                 for (long end = System.nanoTime() + 60_000_000_000L;
                         kafka.read(next).isEmpty() && System.nanoTime() < end;
                         sent++) {
@@ -144,14 +143,16 @@ class KafkaReplayIT {
     @Test
     void shouldRefuseAKafkaWithoutOurTopicAndOneThatIsNotThere() throws Exception {
         try (ReplayKafka kafka = new ReplayKafka()) {
-            assertThatThrownBy(() -> KafkaPublicationSink.open(kafka.connection(), TOPICS, 10, Duration.ofSeconds(5)))
+            assertThatThrownBy(() ->
+                            KafkaPublicationSink.open(kafka.connection(), kafka.topics, 10, Duration.ofSeconds(5)))
                     .isInstanceOf(SinkFailedException.class)
-                    .hasMessage(
-                            "Kafka topic hereabouts.publications is missing; create it with 'hereabouts topics init'");
+                    .hasMessage("Kafka topic " + kafka.topics.publications()
+                            + " is missing; create it with 'hereabouts topics init'");
         }
         KafkaConnection nowhere = new KafkaConnection(
                 "localhost:1", Map.of("default.api.timeout.ms", "1500", "request.timeout.ms", "1000"));
-        assertThatThrownBy(() -> KafkaPublicationSink.open(nowhere, TOPICS, 10, Duration.ofSeconds(5)))
+        assertThatThrownBy(() ->
+                        KafkaPublicationSink.open(nowhere, TopicCatalogue.withPartitions(6), 10, Duration.ofSeconds(5)))
                 .isInstanceOf(SinkFailedException.class)
                 .hasMessageContaining("localhost:1 does not answer");
     }

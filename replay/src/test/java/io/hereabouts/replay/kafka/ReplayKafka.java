@@ -20,12 +20,12 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
-/** A Kafka of its own for a test, to which files are replayed. */
+/** The Kafka topics of one test, to which files are replayed. */
 final class ReplayKafka implements AutoCloseable {
 
-    static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(6);
+    private final TestKafka kafka = TestKafka.shared();
 
-    private final TestKafka kafka = TestKafka.start();
+    final TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 6, (short) 1, Duration.ofDays(1));
 
     KafkaConnection connection() {
         return KafkaConnection.to(kafka.bootstrapServers());
@@ -33,25 +33,25 @@ final class ReplayKafka implements AutoCloseable {
 
     /** Creates what Kafka topics are missing, and replays to them. */
     ReplayReport replay(ReplayConfig config, int inFlight) throws Exception {
-        try (TopicAdmin admin = new TopicAdmin(connection(), TOPICS)) {
-            admin.create(TOPICS.fixed());
+        try (TopicAdmin admin = new TopicAdmin(connection(), topics)) {
+            admin.create(topics.fixed());
         }
         try (KafkaPublicationSink sink =
-                KafkaPublicationSink.open(connection(), TOPICS, inFlight, Duration.ofSeconds(30))) {
+                KafkaPublicationSink.open(connection(), topics, inFlight, Duration.ofSeconds(30))) {
             return Replay.run(config, sink, PaceClock.SYSTEM, ReplayProgress.SILENT, new SimpleMeterRegistry());
         }
     }
 
     /** All publications that are there. */
     List<ConsumerRecord<byte[], byte[]>> read() {
-        return read(TOPICS);
+        return read(topics);
     }
 
     /** Those of another generation. */
-    List<ConsumerRecord<byte[], byte[]>> read(TopicCatalogue topics) {
+    List<ConsumerRecord<byte[], byte[]>> read(TopicCatalogue generation) {
         List<ConsumerRecord<byte[], byte[]>> all = new ArrayList<>();
-        List<TopicPartition> partitions = IntStream.range(0, topics.partitions())
-                .mapToObj(p -> new TopicPartition(topics.publications(), p))
+        List<TopicPartition> partitions = IntStream.range(0, generation.partitions())
+                .mapToObj(p -> new TopicPartition(generation.publications(), p))
                 .toList();
         try (KafkaConsumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(connection().consumer("test"))) {

@@ -52,8 +52,8 @@ class EdgeRemovalIT {
 
     private static final Duration EXPIRY = Duration.ofHours(1);
     private static final AtomicInteger EDGES = new AtomicInteger();
-    private static final TestKafka KAFKA = TestKafka.start();
-    private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
+    private static final TestKafka KAFKA = TestKafka.shared();
+    private static final TopicCatalogue TOPICS = new TopicCatalogue(KAFKA.prefix(), 1, (short) 1, Duration.ofDays(1));
     private static final KafkaConnection CONNECTION = KafkaConnection.to(KAFKA.bootstrapServers());
 
     private static final Publication PUBLICATION = new Publication(

@@ -57,7 +57,7 @@ class EntitiesFeedIT {
     @BeforeAll
     static void startKafka() {
         Awaitility.pollInSameThread();
-        broker = TestKafka.start();
+        broker = TestKafka.shared();
         kafka = KafkaConnection.to(broker.bootstrapServers());
     }
 
@@ -268,7 +268,7 @@ class EntitiesFeedIT {
     }
 
     private static TopicCatalogue topics(String prefix) throws Exception {
-        TopicCatalogue topics = new TopicCatalogue(prefix, 3, (short) 1, Duration.ofDays(1));
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + prefix, 3, (short) 1, Duration.ofDays(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         }

@@ -46,7 +46,7 @@ abstract class ResolverFixture {
     static void startKafka() {
         // Awaitility interrupts a condition that takes long, and Kafka's clients do not take that well
         Awaitility.pollInSameThread();
-        broker = TestKafka.start();
+        broker = TestKafka.shared();
         kafka = KafkaConnection.to(broker.bootstrapServers());
     }
 
@@ -57,7 +57,7 @@ abstract class ResolverFixture {
 
     @BeforeEach
     void prepare() throws Exception {
-        topics = new TopicCatalogue("t" + ++run + ".", PARTITIONS, (short) 1, Duration.ofDays(1));
+        topics = new TopicCatalogue(broker.prefix() + "t" + ++run + ".", PARTITIONS, (short) 1, Duration.ofDays(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed().stream()
                     .filter(t -> List.of(

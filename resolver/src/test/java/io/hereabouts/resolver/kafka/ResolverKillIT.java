@@ -64,7 +64,7 @@ class ResolverKillIT {
     @BeforeAll
     static void startKafka() {
         Awaitility.pollInSameThread();
-        broker = TestKafka.start(Map.of("group.min.session.timeout.ms", "1000"));
+        broker = TestKafka.shared();
         kafka = KafkaConnection.to(broker.bootstrapServers());
     }
 
@@ -203,7 +203,7 @@ class ResolverKillIT {
     }
 
     private static TopicCatalogue topics(String prefix) throws Exception {
-        TopicCatalogue topics = new TopicCatalogue(prefix, PARTITIONS, (short) 1, Duration.ofDays(1));
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + prefix, PARTITIONS, (short) 1, Duration.ofDays(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         }

@@ -39,15 +39,14 @@ import org.junit.jupiter.api.Test;
 /** No thread of the resolver dies without anybody knowing. */
 class ThreadFailuresIT {
 
-    private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
+    private static final TestKafka KAFKA = TestKafka.shared();
+    private static final TopicCatalogue TOPICS = new TopicCatalogue(KAFKA.prefix(), 1, (short) 1, Duration.ofDays(1));
 
-    private static TestKafka broker;
     private static KafkaConnection kafka;
 
     @BeforeAll
     static void startKafka() throws Exception {
-        broker = TestKafka.start();
-        kafka = KafkaConnection.to(broker.bootstrapServers());
+        kafka = KafkaConnection.to(KAFKA.bootstrapServers());
         try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
             admin.create(TOPICS.fixed());
         }
@@ -55,7 +54,7 @@ class ThreadFailuresIT {
 
     @AfterAll
     static void stopKafka() {
-        broker.close();
+        KAFKA.close();
     }
 
     @Test

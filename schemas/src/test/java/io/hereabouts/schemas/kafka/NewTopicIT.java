@@ -33,11 +33,11 @@ import org.junit.jupiter.api.Test;
  */
 class NewTopicIT {
 
-    private static final TestKafka KAFKA = TestKafka.start();
+    private static final TestKafka KAFKA = TestKafka.shared();
     private static final int BROKER =
             URI.create("kafka://" + KAFKA.bootstrapServers()).getPort();
 
-    private final TopicCatalogue topics = TopicCatalogue.withPartitions(1);
+    private final TopicCatalogue topics = new TopicCatalogue(KAFKA.prefix(), 1, (short) 1, Duration.ofDays(1));
 
     @AfterAll
     static void stopKafka() {

@@ -3,6 +3,7 @@ package io.hereabouts.schemas.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.testkit.kafka.TestKafka;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,12 +36,12 @@ class PerGenerationIT {
 
     @Test
     void shouldBeWellWhileThePartOfAGenerationThatIsGoneCloses() throws Exception {
-        TopicCatalogue topics = TopicCatalogue.withPartitions(2);
-        Generations growing = Generations.only(topics.generation()).preparing(3);
         Closing first = new Closing();
         Closing second = new Closing();
         second.mayEnd.complete(null);
-        try (TestKafka broker = TestKafka.start()) {
+        try (TestKafka broker = TestKafka.shared()) {
+            TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 2, (short) 1, Duration.ofDays(1));
+            Generations growing = Generations.only(topics.generation()).preparing(3);
             KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
             try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
                 admin.create(topics.fixed());

@@ -12,16 +12,19 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class TopicAdminIT {
 
+    @AutoClose
+    private final TestKafka kafka = TestKafka.shared();
+
     @Test
     void shouldCreateWhatIsMissingAndReportWhatIsWrong() throws Exception {
-        TopicCatalogue topics = TopicCatalogue.withPartitions(3);
-        TopicCatalogue more = new TopicCatalogue("hereabouts.", 4, (short) 1, Duration.ofHours(1));
-        try (TestKafka kafka = TestKafka.start();
-                TopicAdmin admin = new TopicAdmin(KafkaConnection.to(kafka.bootstrapServers()), topics)) {
+        TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 3, (short) 1, Duration.ofDays(1));
+        TopicCatalogue more = new TopicCatalogue(kafka.prefix(), 4, (short) 1, Duration.ofHours(1));
+        try (TopicAdmin admin = new TopicAdmin(KafkaConnection.to(kafka.bootstrapServers()), topics)) {
             assertThat(admin.check(topics.fixed()))
                     .hasSize(topics.fixed().size())
                     .allMatch(line -> line.contains("missing"));
@@ -35,19 +38,18 @@ class TopicAdminIT {
                     .contains("missing");
 
             assertThat(admin.check(more.fixed()))
-                    .contains("hereabouts.publications: has 3 partitions, expected 4: set topics.partitions=3 and run"
+                    .contains(topics.publications() + ": has 3 partitions, expected 4: set topics.partitions=3 and run"
                             + " 'hereabouts topics expand --partitions 4'")
-                    .contains("hereabouts.publications: retention.ms is 86400000, expected 3600000");
+                    .contains(topics.publications() + ": retention.ms is 86400000, expected 3600000");
         }
     }
 
     /** Nobody may write to a topic that has not been probed, and who created this one was killed in between. */
     @Test
     void shouldProbeWhatAnotherCreatedAndDidNotProbe() throws Exception {
-        TopicCatalogue topics = TopicCatalogue.withPartitions(2);
+        TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 2, (short) 1, Duration.ofDays(1));
         String topic = topics.publications();
-        try (TestKafka kafka = TestKafka.start();
-                TopicAdmin topicAdmin = new TopicAdmin(KafkaConnection.to(kafka.bootstrapServers()), topics);
+        try (TopicAdmin topicAdmin = new TopicAdmin(KafkaConnection.to(kafka.bootstrapServers()), topics);
                 Admin admin = Admin.create(
                         KafkaConnection.to(kafka.bootstrapServers()).base("test"))) {
             admin.createTopics(List.of(new NewTopic(topic, 2, (short) 1))).all().get();

@@ -21,7 +21,7 @@ class WrongPasswordIT {
     /** The broker knows no passwords at all. */
     @BeforeAll
     static void startKafka() {
-        broker = TestKafka.start();
+        broker = TestKafka.shared();
         String login =
                 "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"u\" password=\"p\";";
         kafka = new KafkaConnection(

@@ -1,78 +1,94 @@
 package io.hereabouts.testkit.kafka;
 
+import io.hereabouts.testkit.process.SharedEndpoints;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import org.apache.kafka.common.test.KafkaClusterTestKit;
-import org.apache.kafka.common.test.TestKitNodes;
-import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
-import org.apache.kafka.server.common.Feature;
-import org.apache.kafka.server.common.MetadataVersion;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A real Kafka broker in this JVM on a free port of localhost, its data deleted on {@link #close}. Modules that use it
- * bring {@code kafka-test-common-runtime} themselves, in test scope.
+ * A test's access to a real Kafka broker: its address, and a prefix for Kafka topics, consumer groups and transactional
+ * ids that no other test has, in any JVM. Modules that use it bring {@code kafka-test-common-runtime} themselves, in test
+ * scope. Thread-safe.
  */
 public final class TestKafka implements AutoCloseable {
 
-    private final KafkaClusterTestKit cluster;
+    private static @Nullable String sharedServers;
 
-    private TestKafka(KafkaClusterTestKit cluster) {
-        this.cluster = cluster;
+    private final String bootstrapServers;
+    private final Consumer<TestKafka> onClose;
+    private final String prefix = "t" + Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits(), 36) + ".";
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private TestKafka(String bootstrapServers, Consumer<TestKafka> onClose) {
+        this.bootstrapServers = bootstrapServers;
+        this.onClose = onClose;
     }
 
-    /** Starts a broker and waits until it is ready. */
+    /**
+     * The broker of the whole build under {@code ./verify}, else one for this JVM. {@link #close} deletes the Kafka
+     * topics that begin with {@link #prefix}.
+     */
+    public static TestKafka shared() {
+        return new TestKafka(sharedServers(), TestKafka::deleteTopics);
+    }
+
+    /** Starts a dedicated broker, for a test that stops it. {@link #close} stops it and deletes its data. */
     public static TestKafka start() {
         return start(Map.of());
     }
 
-    /** Starts a broker with these settings on top of the usual ones, and waits until it is ready. */
+    /** Starts a dedicated broker with these settings on top of the usual ones. */
     public static TestKafka start(Map<String, String> settings) {
-        MetadataVersion version = MetadataVersion.latestProduction();
-        Map<String, Short> features = new TreeMap<>();
-        for (Feature feature : Feature.PRODUCTION_FEATURES) {
-            features.put(feature.featureName(), feature.defaultLevel(version));
-        }
-        Map<String, String> all = new TreeMap<>(Map.of(
-                "offsets.topic.num.partitions", "1",
-                "offsets.topic.replication.factor", "1",
-                "transaction.state.log.num.partitions", "1",
-                "transaction.state.log.replication.factor", "1",
-                "transaction.state.log.min.isr", "1",
-                "log.cleaner.dedupe.buffer.size", "2097152",
-                "group.initial.rebalance.delay.ms", "0",
-                "auto.create.topics.enable", "false",
-                "message.max.bytes", "17825792"));
-        all.putAll(settings);
-        try {
-            TestKitNodes nodes = new TestKitNodes.Builder()
-                    .setCombined(true)
-                    .setNumBrokerNodes(1)
-                    .setNumControllerNodes(1)
-                    .setBootstrapMetadata(BootstrapMetadata.fromVersions(version, features, "test"))
-                    .build();
-            KafkaClusterTestKit.Builder builder = new KafkaClusterTestKit.Builder(nodes);
-            all.forEach(builder::setConfigProp);
-            KafkaClusterTestKit cluster = builder.build();
-            cluster.format();
-            cluster.startup();
-            cluster.waitForReadyBrokers();
-            return new TestKafka(cluster);
-        } catch (Exception e) {
-            throw new IllegalStateException("Kafka did not start", e);
-        }
+        TestBroker broker = TestBroker.start(settings);
+        return new TestKafka(broker.bootstrapServers(), kafka -> broker.close());
     }
 
     /** {@code host:port} for clients, of this process and of others on this machine. */
     public String bootstrapServers() {
-        return cluster.bootstrapServers();
+        return bootstrapServers;
+    }
+
+    /** The value for {@code topics.prefix}; ends with a dot. */
+    public String prefix() {
+        return prefix;
     }
 
     @Override
     public void close() {
-        try {
-            cluster.close();
-        } catch (Exception e) {
-            throw new IllegalStateException("Kafka did not stop", e);
+        if (!closed.getAndSet(true)) {
+            onClose.accept(this);
+        }
+    }
+
+    private static synchronized String sharedServers() {
+        if (sharedServers == null) {
+            sharedServers = SharedEndpoints.find(SharedEndpoints.KAFKA)
+                    .orElseGet(() -> TestBroker.startUntilExit().bootstrapServers());
+        }
+        return sharedServers;
+    }
+
+    /** Each partition holds a file descriptor, and a build creates tens of thousands. */
+    private void deleteTopics() {
+        try (Admin admin = Admin.create(Map.of(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers))) {
+            List<String> topics = admin.listTopics().names().get().stream()
+                    .filter(topic -> topic.startsWith(prefix))
+                    .toList();
+            admin.deleteTopics(topics).all().get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            // the broker lists a topic for a moment after the test has deleted it
+            if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                throw new IllegalStateException("Cannot delete the Kafka topics " + prefix + "*", e);
+            }
         }
     }
 }

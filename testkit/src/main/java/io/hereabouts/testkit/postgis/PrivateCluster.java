@@ -156,7 +156,7 @@ public final class PrivateCluster implements AutoCloseable {
                 "-l",
                 folder.resolve("log"),
                 "-o",
-                "-p " + port + " -k " + folder + " -c listen_addresses=127.0.0.1 -c fsync=off"
+                "-p " + port + " -k " + folder + " -c listen_addresses=127.0.0.1 -c max_connections=300 -c fsync=off"
                         + " -c synchronous_commit=off -c full_page_writes=off -c shared_buffers=" + SHARED_BUFFERS);
     }
 

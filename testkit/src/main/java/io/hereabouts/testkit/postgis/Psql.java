@@ -3,6 +3,7 @@ package io.hereabouts.testkit.postgis;
 import io.hereabouts.testkit.process.Command;
 import java.net.URI;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -45,6 +46,13 @@ record Psql(String command, String host, int port, String user, String password)
                     "cannot use " + uri.getHost() + ":" + psql.port + " (" + result.output() + ")");
         }
         return psql;
+    }
+
+    /** The inverse of {@link #ofUrl}. */
+    String url() {
+        return "jdbc:postgresql://" + host + ":" + port + "/postgres?user="
+                + URLEncoder.encode(user, StandardCharsets.UTF_8) + "&password="
+                + URLEncoder.encode(password, StandardCharsets.UTF_8);
     }
 
     /** What the statement prints. */

@@ -1,12 +1,14 @@
 package io.hereabouts.testkit.postgis;
 
+import io.hereabouts.testkit.process.SharedEndpoints;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real PostGIS server for tests: the one that {@code HEREABOUTS_TEST_POSTGIS_URL} (environment) or
- * {@code hereabouts.test.postgis.url} (system property) names, else a private cluster in a temporary folder, started
- * once a JVM. If neither can be had, it throws and says what to do; it never lets a test be skipped. Thread-safe.
+ * A real PostGIS server for tests: the one of the whole build under {@code ./verify}, else the one that
+ * {@code HEREABOUTS_TEST_POSTGIS_URL} (environment) or {@code hereabouts.test.postgis.url} (system property) names, else
+ * a private cluster in a temporary directory, started once per JVM. If none can be had, it throws and says what to do;
+ * it never lets a test be skipped. Tests isolate themselves by {@link #newDatabase}. Thread-safe.
  */
 public final class TestPostgis {
 
@@ -28,7 +30,9 @@ public final class TestPostgis {
     /** The server that all tests of this JVM share. */
     public static synchronized TestPostgis shared() {
         if (shared == null) {
-            String url = System.getProperty(URL_PROPERTY, System.getenv().getOrDefault(URL_VARIABLE, ""));
+            String url = SharedEndpoints.find(SharedEndpoints.POSTGIS)
+                    .orElseGet(() ->
+                            System.getProperty(URL_PROPERTY, System.getenv().getOrDefault(URL_VARIABLE, "")));
             try {
                 shared = new TestPostgis(url.isEmpty() ? PrivateCluster.start().psql() : Psql.ofUrl(url));
             } catch (PostgisMissingException e) {
@@ -42,6 +46,11 @@ public final class TestPostgis {
             }
         }
         return shared;
+    }
+
+    /** The server's JDBC URL, with user and password. */
+    public String url() {
+        return psql.url();
     }
 
     /** A new empty database with the extension {@code postgis}; it is dropped with the JVM's end. */
