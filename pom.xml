@@ -20,9 +20,9 @@
     <module>model</module>
     <module>testkit</module>
     <module>schemas</module>
+    <module>mqtt-bridge</module>
     <module>resolver</module>
     <module>streams-router</module>
-    <module>mqtt-bridge</module>
     <module>replay</module>
     <module>launcher</module>
     <module>perf</module>
@@ -50,10 +50,14 @@
     <!-- Where tests find the city data sets; tests that need them print a reason and skip where the folder is absent. -->
     <hereabouts.data>${maven.multiModuleProjectDirectory}/../shared/data</hereabouts.data>
     <skipITs>false</skipITs>
+    <!-- JaCoCo puts its agent here -->
+    <argLine/>
     <test.jvm.args>-Xmx2g</test.jvm.args>
     <test.timeout.seconds>600</test.timeout.seconds>
     <it.timeout.seconds>1800</it.timeout.seconds>
-    <it.forks>3</it.forks>
+    <it.excluded.tags>chaos,perf,real-data,slow</it.excluded.tags>
+    <!-- ./verify builds two modules at a time; those that depend on all others, and so run alone, have one fork more. -->
+    <it.forks>2</it.forks>
     <it.compiler.level>1</it.compiler.level>
   </properties>
 
@@ -202,26 +206,6 @@
           <configuration>
             <release>${maven.compiler.release}</release>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -239,6 +223,8 @@
               <hereabouts.data>${hereabouts.data}</hereabouts.data>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <enableOutErrElements>false</enableOutErrElements>
             <!-- a test that hangs must not take the machine until somebody looks -->
             <forkedProcessTimeoutInSeconds>${test.timeout.seconds}</forkedProcessTimeoutInSeconds>
           </configuration>
@@ -255,10 +241,13 @@
             <includes>
               <include>**/*IT.java</include>
             </includes>
+            <excludedGroups>${it.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <hereabouts.data>${hereabouts.data}</hereabouts.data>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <enableOutErrElements>false</enableOutErrElements>
             <forkedProcessTimeoutInSeconds>${it.timeout.seconds}</forkedProcessTimeoutInSeconds>
           </configuration>
           <executions>
@@ -269,6 +258,11 @@
               </goals>
             </execution>
           </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.avro</groupId>
@@ -310,51 +304,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <dependencyConvergence/>
-                <requireUpperBoundDeps/>
-                <banDuplicatePomDependencyVersions/>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <version>0.8.15</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>prepare-agent</goal>
-            </goals>
-          </execution>
-          <execution>
-            <id>report</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>report</goal>
-            </goals>
-          </execution>
-        </executions>
-        <configuration>
-          <includes>
-            <include>io/hereabouts/**</include>
-          </includes>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
     </plugins>
@@ -362,9 +311,146 @@
 
   <profiles>
     <profile>
-      <!-- The long proofs: hundreds of killed processes instead of ten; some hours. -->
+      <!-- Static analysis, in every build but the quick one. -->
+      <id>checks</id>
+      <activation>
+        <property><name>!quick</name></property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs>
+                <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.7.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
+                    <requireJavaVersion><version>[17,)</version></requireJavaVersion>
+                    <dependencyConvergence/>
+                    <requireUpperBoundDeps/>
+                    <banDuplicatePomDependencyVersions/>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- -Dquick: only what ./hereabouts needs. It builds into a directory of its own, because the incremental compiler
+           would otherwise take its classes for checked ones. -->
+      <id>quick</id>
+      <activation>
+        <property><name>quick</name></property>
+      </activation>
+      <build>
+        <directory>${project.basedir}/target/quick</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-resources-plugin</artifactId>
+              <executions>
+                <execution><id>default-testResources</id><phase>none</phase></execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution><id>default-testCompile</id><phase>none</phase></execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution><id>default-test</id><phase>none</phase></execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- ./verify full: all tests, with coverage. -->
+      <id>full</id>
+      <properties>
+        <it.excluded.tags/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.15</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <includes>
+                <include>io/hereabouts/**</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- An integration test that is asked for by name runs whatever its tags are. -->
+      <id>named-tests</id>
+      <activation>
+        <property><name>it.test</name></property>
+      </activation>
+      <properties>
+        <it.excluded.tags/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- All tests, as long proofs: hundreds of killed processes instead of ten; some hours. -->
       <id>long</id>
       <properties>
+        <it.excluded.tags/>
         <test.jvm.args>-Xmx2g -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200
           -Dhereabouts.resolver.descriptors=10000 -Dhereabouts.schemas.fuzz=1000000
           -Dhereabouts.failover.long=true -Dhereabouts.growth.partitions=3,12,64
@@ -380,6 +466,7 @@
       <id>format</id>
       <activation>
         <jdk>[17,18)</jdk>
+        <property><name>!quick</name></property>
       </activation>
       <build>
         <plugins>

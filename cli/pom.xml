@@ -11,6 +11,10 @@
   <name>Hereabouts: cli</name>
   <description>The hereabouts command</description>
 
+  <properties>
+    <it.forks>3</it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>

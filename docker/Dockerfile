@@ -11,7 +11,7 @@ FROM eclipse-temurin:17-jre AS hereabouts
 RUN groupadd --system --gid 10001 hereabouts \
     && useradd --system --uid 10001 --gid 10001 --home-dir /var/lib/hereabouts --create-home hereabouts
 COPY hereabouts docker/health /opt/hereabouts/
-COPY --from=build /src/cli/target/hereabouts/lib /opt/hereabouts/cli/target/hereabouts/lib
+COPY --from=build /src/cli/target/hereabouts/lib /opt/hereabouts/cli/target/quick/hereabouts/lib
 USER hereabouts
 WORKDIR /var/lib/hereabouts
 # Java prints in the encoding of the locale

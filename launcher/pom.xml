@@ -11,6 +11,10 @@
   <name>Hereabouts: launcher</name>
   <description>Embedded all-in-one stack and end-to-end tests</description>
 
+  <properties>
+    <it.forks>3</it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
@@ -116,7 +120,6 @@
         <!-- MQTT.js for the end-to-end tests -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.2</version>
         <executions>
           <execution>
             <id>mqtt-js</id>

@@ -11,6 +11,10 @@
   <name>Hereabouts: perf</name>
   <description>Harness: filter index, router load, end-to-end load, subscribing, resolving, spatial filter mapping</description>
 
+  <properties>
+    <it.forks>3</it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>

@@ -45,5 +45,52 @@
       <artifactId>kafka-metadata</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- for the log of the shared Kafka -->
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- One Kafka and one PostGIS for the tests of all modules, until Maven exits. ./verify sets the property. -->
+      <id>shared-services</id>
+      <activation>
+        <property><name>hereabouts.test.services</name></property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>shared-services</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <skip>${skipITs}</skip>
+                  <async>true</async>
+                  <executable>${java.home}/bin/java</executable>
+                  <classpathScope>test</classpathScope>
+                  <arguments>
+                    <argument>-Xmx2g</argument>
+                    <argument>-XX:TieredStopAtLevel=${it.compiler.level}</argument>
+                    <argument>-classpath</argument>
+                    <classpath/>
+                    <argument>io.hereabouts.testkit.services.SharedServices</argument>
+                    <argument>${hereabouts.test.services}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,103 @@
+"""The console of ./verify. Usage: mvn ... | report.py LOG
+
+Copies Maven's output to LOG and shows progress. At the end it shows, from the XML reports, the slowest classes, the
+skipped tests, the failures and the totals. Exits with 1 unless Maven has succeeded and has logged no error.
+"""
+
+import os
+import re
+import sys
+import time
+from pathlib import Path
+from xml.etree import ElementTree
+
+MODULE = re.compile(r"Building Hereabouts: (\S+)")
+TEST_CLASS = re.compile(r"Tests run: ([1-9]\d*),.*Time elapsed: ([\d.,]+) s(.*) -- in io\.hereabouts\.(\S+)")
+FRAMEWORK_FRAME = re.compile(r"\s+at (java\.base|org\.junit|org\.awaitility|org\.assertj|org\.apache\.maven)")
+MAX_TRACE_LINES = 40
+MAX_OUTPUT_LINES = 30
+MAX_MAVEN_LINES = 60
+MAX_LINE_LENGTH = 400
+
+
+def show(lines):
+    for line in lines:
+        print("    " + line[:MAX_LINE_LENGTH])
+
+
+def follow(log):
+    """Shows progress until Maven ends. Returns what Maven has said of errors; nothing if all is well."""
+    start = time.monotonic()
+    errors, succeeded, in_error = [], False, False
+    for line in sys.stdin:
+        log.write(line)
+        elapsed = "%2d:%02d" % divmod(time.monotonic() - start, 60)
+        module, test = MODULE.search(line), TEST_CLASS.search(line)
+        if module:
+            print(f"{elapsed} building {module[1]}")
+        elif test:
+            print(f"{elapsed} {'FAILED' if '<<<' in test[3] else 'ok':6} {test[4]} ({test[1]} in {test[2]} s)")
+        succeeded |= line.startswith("[INFO] BUILD SUCCESS")
+        # under -Werror the cause is a warning; a message goes on in the lines without a level
+        if line.startswith("["):
+            in_error = bool(re.match(r"\[ERROR\]|\[WARNING\] \S+\.java:", line))
+        if in_error and not FRAMEWORK_FRAME.match(line):
+            errors.append(line.rstrip())
+    if succeeded and not any(line.startswith("[ERROR]") for line in errors):
+        return []
+    return errors or ["Maven has not finished"]
+
+
+def show_failures(report, failures):
+    for case, failure in failures:
+        print(f"\nFAILED {case.get('classname')} {case.get('name')}")
+        trace = (failure.text or failure.get("message") or "").splitlines()
+        show([line for line in trace if not FRAMEWORK_FRAME.match(line)][:MAX_TRACE_LINES])
+    output = report.with_name(report.stem[len("TEST-"):] + "-output.txt")
+    if output.exists():
+        print(f"  end of {output}:")
+        show(output.read_text("utf-8", "replace").splitlines()[-MAX_OUTPUT_LINES:])
+
+
+def main(log_file):
+    sys.stdin.reconfigure(errors="replace")
+    sys.stdout.reconfigure(errors="replace", line_buffering=True)
+    with open(log_file, "w", buffering=1, encoding="utf-8") as log:
+        errors = follow(log)
+
+    suites = {report: ElementTree.parse(report).getroot() for report in sorted(Path().glob("*/target/*-reports/TEST-*.xml"))}
+    seconds = sorted(((float(suite.get("time")), suite.get("name")) for suite in suites.values()), reverse=True)
+    if seconds:
+        print("\nSlowest classes:")
+        show("%6.1f s  %s" % each for each in seconds[:10])
+
+    passed = failed = 0
+    for output in sorted(Path().glob("*/target/*-reports/*-output.txt")):
+        for line in sorted(set(re.findall(r"(?m)^NOT RUN: .*", output.read_text("utf-8", "replace")))):
+            print(line)
+    for report, suite in suites.items():
+        failures = []
+        for case in suite.iter("testcase"):
+            problems = case.findall("failure") + case.findall("error")
+            if problems:
+                failures.append((case, problems[0]))
+            elif case.find("skipped") is not None:
+                print(f"SKIPPED {case.get('classname')} {case.get('name')}")
+            else:
+                passed += 1
+        if failures:
+            failed += len(failures)
+            show_failures(report, failures)
+
+    if errors:
+        # with failed tests, most of Maven's errors repeat what has been shown
+        causes = [line for line in errors if not failed or re.search(r"\.java:\[|Failed to execute|timeout|Crashed", line)]
+        print("\nBUILD FAILED")
+        show(causes[:MAX_MAVEN_LINES])
+    print(f"\nLogs: {os.path.relpath(log_file)}, */target/*-reports/")
+    print(f"{passed} passed, {failed} failed")
+    return 1 if errors or failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1]))
