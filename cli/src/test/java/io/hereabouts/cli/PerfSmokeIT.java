@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code perf smoke} as somebody would run it, in a process of its own: in this one a coverage agent slows our classes and
  * not what they are compared with. Its books are those of route, mapping and index.
  */
+@Tag("perf")
 class PerfSmokeIT {
 
     private static final Pattern LIMIT = Pattern.compile("\"measured\" : [0-9.E-]+");

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two edges and two routers as processes of their own: what is delivered is what the oracle expects, pair by pair, while
  * partitions grow. While parts die: {@code LedgerIT} of perf.
  */
+@Tag("chaos")
 class BooksIT {
 
     private static final int PUBLICATIONS = Integer.getInteger("hereabouts.books.publications", 10_000);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dhereabouts.failover.long=true} takes all of them, with three routers, 5,000 publications a second, the default
  * session timeout and a million pairs of neighborhood and entity.
  */
+@Tag("chaos")
 class FailoverIT {
 
     private static final long SEED = Long.getLong("hereabouts.failover.seed", new Random().nextLong());

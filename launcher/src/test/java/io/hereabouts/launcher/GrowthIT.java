@@ -53,10 +53,12 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A running stack gets more partitions, whatever the command that does it is killed at. */
+@Tag("chaos")
 class GrowthIT {
 
     /** From one on; the long form is {@code 3,12,64}. */

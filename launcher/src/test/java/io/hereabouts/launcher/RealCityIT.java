@@ -45,10 +45,12 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A week of Berlin's traffic detectors, replayed through the whole stack to two neighborhoods of the real city. */
+@Tag("real-data")
 class RealCityIT {
 
     private static final String FILTER = "sensors/+/traffic";

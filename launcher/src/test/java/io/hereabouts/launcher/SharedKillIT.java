@@ -35,10 +35,12 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An edge of a group that is killed: others have what is new, and what it was handed waits for it, or is counted. */
+@Tag("chaos")
 class SharedKillIT {
 
     private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(3);

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two routers run as processes of their own, under a background load. The long form is
  * {@code -Dhereabouts.suback.rounds=1000}.
  */
+@Tag("chaos")
 class SubackMeansActiveIT {
 
     private static final EdgeConfig.Limits DEFAULTS = EdgeConfig.Limits.DEFAULT;

@@ -22,10 +22,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that get more than HiveMQ's queues on disk take at once, and one that gets little, on an edge that is stopped meanwhile. */
+@Tag("slow")
 class BehindIT {
 
     private static final String ONE = descriptor("zone/1");

@@ -11,9 +11,11 @@ import io.hereabouts.testkit.city.RealCity;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** As the other benchmark tests, of the measurements that ask a database. */
+@Tag("perf")
 class DatabaseBenchmarksIT {
 
     @Test

@@ -12,6 +12,7 @@ import java.util.Random;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -49,6 +50,7 @@ class RouterKillIT {
     }
 
     @Test
+    @Tag("chaos")
     void shouldMissNothingUnderExactlyOnce() throws Exception {
         try (Trial trial = run("exactly.", CONTROL_KILLS, true, Guarantee.EXACTLY_ONCE)) {
             System.out.println("RouterKillIT exactly_once_v2: kills " + CONTROL_KILLS + ", " + trial.figures());
@@ -59,6 +61,7 @@ class RouterKillIT {
     }
 
     @Test
+    @Tag("chaos")
     void shouldMissWithoutTheLoad() throws Exception {
         int missed = 0;
         // about one kill in two misses something, so three of them may all be lucky

@@ -24,9 +24,11 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Partitions change hands: by joining and leaving, by a kill beside a survivor, and behind the back of a stalled owner. */
+@Tag("chaos")
 class RouterTakeoverIT {
 
     private static final int STALLS = Integer.getInteger("hereabouts.router.stalls", 2);

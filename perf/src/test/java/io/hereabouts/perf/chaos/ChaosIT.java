@@ -7,6 +7,7 @@ import io.hereabouts.perf.harness.Invariant;
 import io.hereabouts.perf.harness.Result;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * longer than its session lasts, and the clients of an edge are cut off. {@code hereabouts.ledger.rate} says how many
  * publications there are a second.
  */
+@Tag("chaos")
 class ChaosIT {
 
     private static final long SEED = Long.getLong("hereabouts.ledger.seed", 10);

@@ -7,10 +7,12 @@ import io.hereabouts.perf.harness.Invariant;
 import io.hereabouts.perf.harness.Result;
 import java.nio.file.Path;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code perf alternatives} compares does the same work. */
+@Tag("perf")
 class AlternativesIT {
 
     @TempDir

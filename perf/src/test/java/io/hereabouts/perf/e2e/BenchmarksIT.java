@@ -14,10 +14,12 @@ import io.hereabouts.perf.harness.Target;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each measurement of a stack for real, at a scale where its time says nothing: what counts is that its books balance. */
+@Tag("perf")
 class BenchmarksIT {
 
     @TempDir

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.perf.Benchmarks;
 import io.hereabouts.perf.harness.Invariant;
 import io.hereabouts.perf.harness.Result;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each measurement of a router for real, at a scale where its time says nothing: what counts are its books. */
+@Tag("perf")
 class RouterBenchmarksIT {
 
     /** With one edge it is routed in perf smoke. */

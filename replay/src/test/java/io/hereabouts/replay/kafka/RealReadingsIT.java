@@ -31,9 +31,11 @@ import java.util.TreeSet;
 import java.util.zip.GZIPInputStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Berlin's sensors sent, as it was published. */
+@Tag("real-data")
 class RealReadingsIT {
 
     private static final Path EXAMPLES = Path.of("..", "docs", "examples");

@@ -32,6 +32,7 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
  * to readers that go by stamps and to readers that find the last record only, and every request that an edge still cares
  * for has its answer.
  */
+@Tag("chaos")
 class ResolverKillIT {
 
     private static final int PARTITIONS = 6;

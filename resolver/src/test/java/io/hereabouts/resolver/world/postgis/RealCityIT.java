@@ -12,9 +12,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Neighborhoods of a real city: both worlds give what SQL written by hand gives, straight from PostGIS. */
+@Tag("real-data")
 final class RealCityIT {
 
     private static final String DETECTORS_AT_MAIN_ROADS =

@@ -16,6 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Questions that people have about Berlin, each as a descriptor ({@code berlin/*.json}) and as SQL that a person wrote
  * who never saw the product's own ({@code berlin/*.sql}): both worlds answer what the SQL answers.
  */
+@Tag("real-data")
 final class RealDescriptorsIT {
 
     private static @Nullable RealWorlds worlds;
