@@ -9,7 +9,7 @@
   </parent>
   <artifactId>hereabouts-testkit</artifactId>
   <name>Hereabouts: testkit</name>
-  <description>Fakes, seeded city generator, oracle, delivery guarantees as objects</description>
+  <description>Seeded city, oracle, delivery guarantees, process harness, MQTT test client</description>
 
   <dependencies>
     <dependency>
@@ -23,6 +23,12 @@
     <dependency>
       <groupId>net.sf.geographiclib</groupId>
       <artifactId>GeographicLib-Java</artifactId>
+    </dependency>
+    <!-- brought by the modules whose tests use MqttTestClient -->
+    <dependency>
+      <groupId>com.hivemq</groupId>
+      <artifactId>hivemq-mqtt-client</artifactId>
+      <optional>true</optional>
     </dependency>
     <!-- brought by the modules whose tests start Kafka -->
     <dependency>

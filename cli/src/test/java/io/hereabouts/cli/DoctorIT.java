@@ -6,15 +6,12 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.launcher.Component;
 import io.hereabouts.launcher.EmbeddedKafka;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Http;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -100,26 +97,21 @@ class DoctorIT {
     @Test
     @Order(3)
     void shouldExplainWhyAClientGetsAPublicationOrDoesNot() throws Exception {
-        Mqtt5BlockingClient client = Mqtt5Client.builder()
-                .identifier("explained")
-                .serverHost("127.0.0.1")
-                .serverPort(mqttPort)
-                .buildBlocking();
-        client.connectWith()
+        MqttTestClient client = MqttTestClient.create(mqttPort, "explained");
+        client.blocking()
+                .connectWith()
                 .restrictions()
                 .maximumPacketSize(2_000)
                 .applyRestrictions()
                 .send();
-        client.subscribe(Mqtt5Subscribe.builder()
-                .topicFilter("t/#")
-                .userProperties(Mqtt5UserProperties.builder()
-                        .add(
-                                "neighborhood",
-                                "{\"stages\":[{\"references\":[\"zone/1\"],\"categories\":[\"zone\"],"
-                                        + "\"where\":{\"relation\":\"touches\"}}]}")
-                        .add("neighborhood-id", "beside")
-                        .build())
-                .build());
+        client.subscribe(
+                "t/#",
+                MqttQos.EXACTLY_ONCE,
+                "neighborhood",
+                "{\"stages\":[{\"references\":[\"zone/1\"],\"categories\":[\"zone\"],"
+                        + "\"where\":{\"relation\":\"touches\"}}]}",
+                "neighborhood-id",
+                "beside");
 
         // routers commit every second
         await().untilAsserted(() -> {
@@ -132,13 +124,7 @@ class DoctorIT {
                     .doesNotContain("BUT");
             assertThat(gets.code()).isZero();
         });
-        client.publishWith()
-                .topic("t/x")
-                .qos(MqttQos.AT_LEAST_ONCE)
-                .userProperties(
-                        Mqtt5UserProperties.builder().add("entity", "zone/2").build())
-                .payload(new byte[2_000])
-                .send();
+        client.publish("t/x", MqttQos.AT_LEAST_ONCE, "x".repeat(2_000), "entity", "zone/2");
         await().untilAsserted(() -> assertThat(explain("--client", "explained", "--entity", "zone/2", "--topic", "t/x")
                         .out())
                 .contains("last dropped: packet_too_large"));

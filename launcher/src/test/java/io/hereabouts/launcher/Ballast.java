@@ -3,6 +3,7 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,7 @@ final class Ballast implements AutoCloseable {
     private static final int CLIENTS = 20;
     private static final int NARROWEST_METRES = 1_150;
 
-    private final List<TestClient> clients = new ArrayList<>();
+    private final List<MqttTestClient> clients = new ArrayList<>();
     private final int neighborhoods;
 
     /** Subscribes to so many different ones; returns when all are active. */
@@ -21,17 +22,17 @@ final class Ballast implements AutoCloseable {
         this.neighborhoods = neighborhoods;
         int zones = city.size() * city.size();
         for (int c = 0; c < CLIENTS && neighborhoods > 0; c++) {
-            clients.add(TestClient.connect(ports[c % ports.length], "ballast-" + c, p -> {}));
+            clients.add(MqttTestClient.connected(ports[c % ports.length], "ballast-" + c));
         }
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (int c = 0; c < clients.size(); c++) {
             // one after the other of each client, so that none waits for longer than the edge allows
             CompletableFuture<Void> chain = CompletableFuture.completedFuture(null);
             for (int n = c; n < neighborhoods; n += CLIENTS) {
-                TestClient client = clients.get(c);
+                MqttTestClient client = clients.get(c);
                 String descriptor = descriptor(1 + n % zones, NARROWEST_METRES + n / zones);
                 String id = "b" + n;
-                chain = chain.thenCompose(done -> client.subscribe("ballast/#", 0, descriptor, id))
+                chain = chain.thenCompose(done -> client.subscribeAsync("ballast/#", 0, descriptor, id))
                         .thenAccept(answer ->
                                 assertThat(answer.code()).as(answer.reason()).isZero());
             }
@@ -52,6 +53,6 @@ final class Ballast implements AutoCloseable {
 
     @Override
     public void close() {
-        clients.forEach(TestClient::close);
+        clients.forEach(MqttTestClient::close);
     }
 }

@@ -10,9 +10,10 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -165,7 +166,7 @@ class ChangingWorldIT {
     /** Gets each publication to a topic once, plain, and with the neighborhood's id if its entity is in there. */
     private static final class Watcher implements AutoCloseable {
         private final String topic;
-        private final TestClient client;
+        private final MqttTestClient client;
         private final Semaphore room = new Semaphore(IN_FLIGHT);
         private final Set<Integer> received = ConcurrentHashMap.newKeySet();
         private final NavigableSet<Integer> inside = new ConcurrentSkipListSet<>();
@@ -177,23 +178,22 @@ class ChangingWorldIT {
 
         Watcher(int port, String topic) {
             this.topic = topic;
-            this.client = TestClient.connect(port, topic, this::add);
-            assertThat(client.subscribe(topic, 1, null, null).join().refused()).isFalse();
-            assertThat(client.subscribe(STATUS, 1, null, null).join().refused()).isFalse();
-            assertThat(client.subscribe(topic, 1, IN_ZONE, "here").join().refused())
+            this.client = MqttTestClient.connected(port, topic, this::add);
+            assertThat(client.subscribeAsync(topic, 1).join().refused()).isFalse();
+            assertThat(client.subscribeAsync(STATUS, 1).join().refused()).isFalse();
+            assertThat(client.subscribeAsync(topic, 1, IN_ZONE, "here").join().refused())
                     .isFalse();
         }
 
         private void add(Mqtt5Publish publish) {
-            String payload = new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
+            String payload = MqttPackets.payload(publish);
             if (publish.getTopic().toString().equals(STATUS)) {
                 status = payload;
                 return;
             }
             room.release();
             int number = Integer.parseInt(payload);
-            boolean isIn = publish.getUserProperties().asList().stream()
-                    .anyMatch(p -> p.getName().toString().equals("neighborhood-id"));
+            boolean isIn = MqttPackets.propertyValue(publish, "neighborhood-id") != null;
             if (isIn) {
                 inside.add(number);
             }
@@ -205,7 +205,7 @@ class ChangingWorldIT {
         /** Waits for room: each publication comes back, and the subscriber must not fall behind ever further. */
         void publish(int number, EntityId entity) throws InterruptedException {
             room.acquire();
-            var unused = client.publish(topic, 1, String.valueOf(number), entity.value())
+            var unused = client.publishAsync(topic, 1, String.valueOf(number), entity.value())
                     .thenAccept(answer -> {
                         if (answer.refused()) {
                             wrong.add("refused: " + number + " " + answer);

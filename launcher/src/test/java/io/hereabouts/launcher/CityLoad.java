@@ -3,7 +3,6 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -11,11 +10,13 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.guarantee.Delivered;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Subscribed;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +40,7 @@ final class CityLoad implements AutoCloseable {
     final AtomicInteger numbers = new AtomicInteger();
     private final Random random;
     private final Callable<Map<String, Long>> drops;
-    private final List<TestClient> clients = new ArrayList<>();
+    private final List<MqttTestClient> clients = new ArrayList<>();
     private volatile @Nullable Round current;
 
     /**
@@ -68,7 +69,8 @@ final class CityLoad implements AutoCloseable {
         try {
             for (int c = 0; c < CLIENTS; c++) {
                 int client = c;
-                clients.add(TestClient.connect(ports[c % ports.length], CityClients.name(c), p -> received(client, p)));
+                clients.add(MqttTestClient.connected(
+                        ports[c % ports.length], CityClients.name(c), p -> received(client, p)));
             }
             subscriptions.forEach(this::subscribe);
         } catch (RuntimeException | AssertionError e) {
@@ -98,12 +100,12 @@ final class CityLoad implements AutoCloseable {
     }
 
     private void subscribe(Subscribed s, String descriptor) {
-        TestClient client = clients.get(CityClients.number(s.client()));
-        Answer answer = descriptor.isEmpty()
-                ? client.subscribe(s.topicFilter(), s.qos(), null, null).join()
-                : client.subscribe(s.topicFilter(), s.qos(), descriptor, s.neighborhoodId())
+        MqttTestClient client = clients.get(CityClients.number(s.client()));
+        Ack answer = descriptor.isEmpty()
+                ? client.subscribeAsync(s.topicFilter(), s.qos()).join()
+                : client.subscribeAsync(s.topicFilter(), s.qos(), descriptor, s.neighborhoodId())
                         .join();
-        assertThat(answer).isEqualTo(new Answer(s.qos(), ""));
+        assertThat(answer).isEqualTo(Ack.granted(s.qos()));
     }
 
     private void received(int client, Mqtt5Publish publish) {
@@ -111,12 +113,9 @@ final class CityLoad implements AutoCloseable {
         if (round == null) {
             throw new IllegalStateException("a publication came before any was published");
         }
-        List<String> neighborhoods = publish.getUserProperties().asList().stream()
-                .filter(p -> p.getName().toString().equals("neighborhood-id"))
-                .map(p -> p.getValue().toString())
-                .toList();
+        List<String> neighborhoods = MqttPackets.propertyValues(publish, "neighborhood-id");
         round.delivered(Delivered.of(
-                new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8),
+                MqttPackets.payload(publish),
                 CityClients.name(client),
                 neighborhoods,
                 publish.getQos().getCode()));
@@ -143,6 +142,6 @@ final class CityLoad implements AutoCloseable {
     @Override
     public void close() {
         publishers.forEach(Publisher::close);
-        clients.forEach(TestClient::close);
+        clients.forEach(MqttTestClient::close);
     }
 }

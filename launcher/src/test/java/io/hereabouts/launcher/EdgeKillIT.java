@@ -3,13 +3,8 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.resolver.world.ChangeSet;
@@ -22,21 +17,23 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -95,27 +92,28 @@ class EdgeKillIT {
         victim.awaitReady();
         Session live = new Session(port, "live");
         Session asleep = new Session(port, "asleep");
-        asleep.client.disconnect().join();
-        TestClient passing = TestClient.connect(port, "passing", p -> {});
-        assertThat(passing.subscribe("t", 1, null, null).join()).isEqualTo(new Answer(1, ""));
-        TestClient publisher = started.add(TestClient.connect(edge("other", 0).port("mqtt"), "publisher", p -> {}));
+        asleep.client.disconnect();
+        MqttTestClient passing = MqttTestClient.connected(port, "passing");
+        assertThat(passing.subscribeAsync("t", 1).join()).isEqualTo(Ack.granted(1));
+        MqttTestClient publisher =
+                started.add(MqttTestClient.connected(edge("other", 0).port("mqtt"), "publisher"));
 
         int sent = 0;
         for (int kill = 0; kill < KILLS; kill++) {
             int dies = random.nextInt(PER_ROUND / 4, 3 * PER_ROUND / 4);
-            List<CompletableFuture<Answer>> answers = new ArrayList<>();
+            List<CompletableFuture<Ack>> answers = new ArrayList<>();
             long next = System.nanoTime();
             for (int i = 0; i < PER_ROUND; i++, sent++) {
                 if (i == dies) {
                     victim.kill();
                     victim = edge("victim", port);
                 }
-                answers.add(publisher.publish("t", 1 + sent % 2, String.valueOf(sent), neighbor()));
+                answers.add(publisher.publishAsync("t", 1 + sent % 2, String.valueOf(sent), neighbor()));
                 next += TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
                 LockSupport.parkNanos(next - System.nanoTime());
             }
             assertThat(answers).allSatisfy(answer -> assertThat(answer.get(60, TimeUnit.SECONDS))
-                    .isEqualTo(new Answer(0, "")));
+                    .isEqualTo(Ack.SUCCESS));
             victim.awaitReady();
         }
         await().atMost(SOON).untilAsserted(() -> assertThat(
@@ -133,7 +131,7 @@ class EdgeKillIT {
                     .containsExactlyInAnyOrderElementsOf(
                             IntStream.range(0, all).boxed().toList());
             session.assertOrder();
-            int repeats = session.received.size() - all;
+            int repeats = session.client.received().size() - all;
             System.out.println("EdgeKillIT: " + session.id + " " + all + " publications, " + repeats + " repeats after "
                     + KILLS + " kills");
             assertThat(repeats).isLessThanOrEqualTo(KILLS * REPEATS_OF_A_KILL);
@@ -153,45 +151,26 @@ class EdgeKillIT {
     /** A client with a session that outlives its connections, and a subscription from before all kills. */
     private final class Session {
         private final String id;
-        private final List<Mqtt5Publish> received = new CopyOnWriteArrayList<>();
-        private final Mqtt5AsyncClient client;
+        private final MqttTestClient client;
 
         Session(int port, String id) {
             this.id = id;
-            this.client = TestClient.returning(port, id);
-            started.add(() -> client.disconnect().exceptionally(e -> null).join());
-            client.publishes(MqttGlobalPublishFilter.ALL, received::add);
-            client.connectWith()
-                    .cleanStart(true)
-                    .sessionExpiryInterval(3_600)
-                    .send()
-                    .join();
+            this.client =
+                    started.add(MqttTestClient.builder(port, id).reconnecting().build());
+            client.startSession(3_600);
             String descriptor = "{\"stages\":[{\"references\":[\"" + CITY.centralZone()
                     + "\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"touches\"}}]}";
-            client.subscribe(Mqtt5Subscribe.builder()
-                            .topicFilter("t")
-                            .qos(MqttQos.EXACTLY_ONCE)
-                            .userProperties(Mqtt5UserProperties.builder()
-                                    .add("neighborhood", descriptor)
-                                    .build())
-                            .build())
-                    .join();
+            client.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", descriptor);
         }
 
         void connect() {
-            assertThat(client.connectWith()
-                            .cleanStart(false)
-                            .sessionExpiryInterval(3_600)
-                            .send()
-                            .join()
-                            .isSessionPresent())
-                    .isTrue();
+            assertThat(client.resumeSession(3_600)).isTrue();
         }
 
         /** Without repeats, in the order of their first coming. */
         Set<Integer> numbers() {
-            Set<Integer> numbers = new java.util.LinkedHashSet<>();
-            received.forEach(p -> numbers.add(number(p)));
+            Set<Integer> numbers = new LinkedHashSet<>();
+            client.received().forEach(p -> numbers.add(number(p)));
             return numbers;
         }
 
@@ -199,7 +178,7 @@ class EdgeKillIT {
             for (int qos = 1; qos <= 2; qos++) {
                 int wanted = qos;
                 Set<Integer> first = new HashSet<>();
-                assertThat(received.stream()
+                assertThat(client.received().stream()
                                 .filter(p -> p.getQos().getCode() == wanted)
                                 .map(this::number)
                                 .filter(first::add))
@@ -210,15 +189,15 @@ class EdgeKillIT {
 
         void assertRepeatsAreKnownByTheirId() {
             Map<Integer, String> ids = new HashMap<>();
-            for (Mqtt5Publish publish : received) {
-                String publicationId = String.valueOf(TestClient.userProperty(publish, "publication-id"));
+            for (Mqtt5Publish publish : client.received()) {
+                String publicationId = String.valueOf(MqttPackets.propertyValue(publish, "publication-id"));
                 assertThat(ids.merge(number(publish), publicationId, (one, other) -> one))
                         .isEqualTo(publicationId);
             }
         }
 
         private int number(Mqtt5Publish publish) {
-            return Integer.parseInt(new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8));
+            return Integer.parseInt(MqttPackets.payload(publish));
         }
     }
 }

@@ -5,12 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.launcher.SmallDisk.LimitedFiles;
 import io.hereabouts.launcher.SmallDisk.SmallFileSystem;
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,9 +70,11 @@ class FullDiskIT {
                 started.add(EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities(), health));
         int port = stack.mqttPort();
         Neighbor neighbor = started.add(new Neighbor(port, CITY));
-        TestClient exact = started.add(TestClient.resuming(port, "exact"));
+        MqttTestClient exact =
+                started.add(MqttTestClient.builder(port, "exact").reconnecting().build());
+        exact.resumeSession(600);
 
-        List<Answer> failed = fill(neighbor, started.add(TestClient.connect(port, "filler", p -> {})));
+        List<Ack> failed = fill(neighbor, started.add(MqttTestClient.connected(port, "filler")));
 
         assertThat(kafka.process().awaitExit(SOON)).as("the broker has halted").isEqualTo(1);
         assertThat(neighbor.acknowledged()).as("acknowledged before").isGreaterThan(AT_A_TIME);
@@ -79,8 +82,8 @@ class FullDiskIT {
             assertThat(answer.code()).isEqualTo(KAFKA_AWAY);
             assertThat(answer.reason()).contains("Kafka");
         });
-        CompletableFuture<Answer> once = neighbor.publish(exact, "exact", 2, 100);
-        TestClient next = started.add(TestClient.connect(port, "next", p -> {}));
+        CompletableFuture<Ack> once = neighbor.publish(exact, "exact", 2, 100);
+        MqttTestClient next = started.add(MqttTestClient.connected(port, "next"));
         assertThat(neighbor.publish(next, "next").join().code()).isEqualTo(KAFKA_AWAY);
         assertThat(next.isConnected()).as("refused by a PUBACK").isTrue();
         assertThat(NotReady.reasons(health)).anyMatch(reason -> reason.startsWith("edge: Kafka does not answer"));
@@ -90,8 +93,8 @@ class FullDiskIT {
         kafka.restart();
 
         await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
-        assertThat(neighbor.publish(next, "next").join()).isEqualTo(new Answer(0, ""));
-        assertThat(once.join()).isEqualTo(new Answer(0, ""));
+        assertThat(neighbor.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
+        assertThat(once.join()).isEqualTo(Ack.SUCCESS);
         neighbor.verify();
         System.out.printf(
                 "full disk, %s: %d acknowledged, %d not%n",
@@ -109,10 +112,10 @@ class FullDiskIT {
     }
 
     /** Publishes until something is not acknowledged; the answers to what was not. */
-    private static List<Answer> fill(Neighbor neighbor, TestClient filler) {
-        List<Answer> failed = new ArrayList<>();
+    private static List<Ack> fill(Neighbor neighbor, MqttTestClient filler) {
+        List<Ack> failed = new ArrayList<>();
         for (int i = 0; i < MOST && failed.isEmpty(); i += AT_A_TIME) {
-            List<CompletableFuture<Answer>> answers = new ArrayList<>();
+            List<CompletableFuture<Ack>> answers = new ArrayList<>();
             for (int n = 0; n < AT_A_TIME; n++) {
                 answers.add(neighbor.publish(filler, "filler", 1, LARGE));
             }

@@ -3,25 +3,21 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
-import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,62 +32,46 @@ final class GroupMember implements AutoCloseable {
             + "\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"disjoint\"}}]}";
 
     final String id;
-    final List<Mqtt5Publish> received = new CopyOnWriteArrayList<>();
-    final Mqtt5AsyncClient client;
+    final MqttTestClient client;
     private final long sessionSeconds;
 
     /** @param sessionSeconds how long its session outlives a connection */
     GroupMember(int port, String id, long sessionSeconds) {
         this.id = id;
         this.sessionSeconds = sessionSeconds;
-        this.client = TestClient.returning(port, id);
-        client.publishes(MqttGlobalPublishFilter.ALL, received::add);
+        this.client = MqttTestClient.builder(port, id).reconnecting().build();
         connect();
     }
 
     void connect() {
-        client.connectWith()
-                .cleanStart(false)
-                .sessionExpiryInterval(sessionSeconds)
-                .send()
-                .join();
+        client.resumeSession(sessionSeconds);
     }
 
     GroupMember subscribe(String filter, int qos, String descriptor, String neighborhoodId) {
-        assertThat(client.subscribe(Mqtt5Subscribe.builder()
-                                .topicFilter(filter)
-                                .qos(Objects.requireNonNull(MqttQos.fromCode(qos)))
-                                .userProperties(Mqtt5UserProperties.builder()
-                                        .add("neighborhood", descriptor)
-                                        .add("neighborhood-id", neighborhoodId)
-                                        .build())
-                                .build())
-                        .join()
-                        .getReasonCodes()
-                        .get(0)
-                        .getCode())
-                .isEqualTo(qos);
+        assertThat(client.subscribeAsync(filter, qos, descriptor, neighborhoodId)
+                        .join())
+                .isEqualTo(Ack.granted(qos));
         return this;
     }
 
     void unsubscribe(String filter) {
-        client.unsubscribeWith().topicFilter(filter).send().join();
+        client.blocking().unsubscribeWith().topicFilter(filter).send();
     }
 
     void disconnect() {
-        client.disconnect().join();
+        client.disconnect();
     }
 
     /** What came by a neighborhood-id, in order. */
     List<Integer> numbers(String neighborhoodId) {
-        return received.stream()
-                .filter(p -> neighborhoodId.equals(TestClient.userProperty(p, "neighborhood-id")))
+        return client.received().stream()
+                .filter(p -> neighborhoodId.equals(MqttPackets.propertyValue(p, "neighborhood-id")))
                 .map(GroupMember::number)
                 .toList();
     }
 
     static int number(Mqtt5Publish publish) {
-        return Integer.parseInt(TwoEdges.text(publish));
+        return Integer.parseInt(MqttPackets.payload(publish));
     }
 
     /** How often each number came to any of them. */
@@ -120,9 +100,9 @@ final class GroupMember implements AutoCloseable {
     int outOfOrder(String neighborhoodId) {
         Map<String, Integer> last = new HashMap<>();
         int count = 0;
-        for (Mqtt5Publish publish : received) {
-            if (neighborhoodId.equals(TestClient.userProperty(publish, "neighborhood-id"))) {
-                String entity = String.valueOf(TestClient.userProperty(publish, "entity"));
+        for (Mqtt5Publish publish : client.received()) {
+            if (neighborhoodId.equals(MqttPackets.propertyValue(publish, "neighborhood-id"))) {
+                String entity = String.valueOf(MqttPackets.propertyValue(publish, "entity"));
                 int number = number(publish);
                 if (number < last.merge(entity, number, Math::max)) {
                     count++;
@@ -164,6 +144,6 @@ final class GroupMember implements AutoCloseable {
 
     @Override
     public void close() {
-        client.disconnect().exceptionally(e -> null).join();
+        client.close();
     }
 }

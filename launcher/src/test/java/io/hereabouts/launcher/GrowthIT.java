@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.launcher.expansion.PartitionExpansion;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -22,12 +21,14 @@ import io.hereabouts.testkit.guarantee.NoDeliveryOutsideFilter;
 import io.hereabouts.testkit.guarantee.NoDuplicateDelivery;
 import io.hereabouts.testkit.guarantee.NoLostDelivery;
 import io.hereabouts.testkit.guarantee.PerEntityOrder;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Expected;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -238,10 +239,6 @@ class GrowthIT {
         }
     }
 
-    private static String text(Mqtt5Publish publish) {
-        return new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
-    }
-
     /** Publications all the time, for a neighborhood, for a group that shares it, and for a plain topic filter. */
     private final class Load implements AutoCloseable {
 
@@ -252,7 +249,7 @@ class GrowthIT {
         private final NoDuplicateDelivery duplicates = NoDuplicateDelivery.strict();
         private final Guarantees guarantees;
         private final Oracle oracle;
-        private final List<TestClient> clients = new ArrayList<>();
+        private final List<MqttTestClient> clients = new ArrayList<>();
         private final List<String> near = new ArrayList<>();
         private final List<String> shared = Collections.synchronizedList(new ArrayList<>());
         private final CompletableFuture<Void> publishing;
@@ -266,39 +263,36 @@ class GrowthIT {
             guarantees = Guarantees.watching(
                     oracle, duplicates, NoLostDelivery.ofQos1(), new NoDeliveryOutsideFilter(), new PerEntityOrder());
             assertThat(client(port, "near")
-                            .subscribe("load/#", 1, ZONE_DESCRIPTOR, "n")
+                            .subscribeAsync("load/#", 1, ZONE_DESCRIPTOR, "n")
                             .join()
                             .code())
                     .isEqualTo(1);
-            assertThat(client(port, "all")
-                            .subscribe("load/+", 1, null, null)
-                            .join()
-                            .code())
+            assertThat(client(port, "all").subscribeAsync("load/+", 1).join().code())
                     .isEqualTo(1);
             for (String id : List.of("member-1", "member-2")) {
-                TestClient member = TestClient.connect(port, id, p -> shared.add(text(p)));
+                MqttTestClient member = MqttTestClient.connected(port, id, p -> shared.add(MqttPackets.payload(p)));
                 clients.add(member);
-                Answer answer = member.subscribe("$share/g/load/#", 1, ZONE_DESCRIPTOR, "n")
+                Ack answer = member.subscribeAsync("$share/g/load/#", 1, ZONE_DESCRIPTOR, "n")
                         .join();
-                assertThat(answer).isEqualTo(new Answer(1, ""));
+                assertThat(answer).isEqualTo(Ack.granted(1));
             }
-            TestClient publisher = client(port, "publisher");
+            MqttTestClient publisher = client(port, "publisher");
             awaitPlain(publisher);
             publishing = CompletableFuture.runAsync(() -> publish(publisher));
         }
 
-        private TestClient client(int port, String id) {
-            TestClient client = TestClient.connect(port, id, p -> received(id, p));
+        private MqttTestClient client(int port, String id) {
+            MqttTestClient client = MqttTestClient.connected(port, id, p -> received(id, p));
             clients.add(client);
             return client;
         }
 
         /** The SUBACK of a plain subscription does not wait for the router. */
-        private void awaitPlain(TestClient publisher) {
+        private void awaitPlain(MqttTestClient publisher) {
             AtomicInteger probes = new AtomicInteger();
             await().atMost(PATIENCE).until(() -> {
                 publisher
-                        .publish("load/probe", 1, "probe-" + probes.incrementAndGet(), "detector/nowhere")
+                        .publishAsync("load/probe", 1, "probe-" + probes.incrementAndGet(), "detector/nowhere")
                         .join();
                 return probed.get();
             });
@@ -307,12 +301,12 @@ class GrowthIT {
         private final AtomicBoolean probed = new AtomicBoolean();
 
         private void received(String client, Mqtt5Publish publish) {
-            String id = text(publish);
+            String id = MqttPackets.payload(publish);
             if (id.startsWith("probe")) {
                 probed.set(true);
                 return;
             }
-            String n = TestClient.userProperty(publish, "neighborhood-id");
+            String n = MqttPackets.propertyValue(publish, "neighborhood-id");
             guarantees.delivered(Delivered.of(
                     id,
                     client,
@@ -321,7 +315,7 @@ class GrowthIT {
             delivered.incrementAndGet();
         }
 
-        private void publish(TestClient publisher) {
+        private void publish(MqttTestClient publisher) {
             Random choice = new Random(17);
             List<CompletableFuture<?>> acknowledged = new ArrayList<>();
             long interval = TimeUnit.SECONDS.toNanos(1) / 500;
@@ -337,7 +331,7 @@ class GrowthIT {
                     near.add(id);
                 }
                 guarantees.publishing(publication);
-                acknowledged.add(publisher.publish("load/x", 1, id, entity).thenAccept(answer -> {
+                acknowledged.add(publisher.publishAsync("load/x", 1, id, entity).thenAccept(answer -> {
                     assertThat(answer.code()).isZero();
                     guarantees.acknowledged(id);
                 }));
@@ -362,7 +356,7 @@ class GrowthIT {
         @Override
         public void close() {
             over.set(true);
-            clients.forEach(TestClient::close);
+            clients.forEach(MqttTestClient::close);
         }
     }
 
@@ -373,11 +367,11 @@ class GrowthIT {
         private final List<String> problems = Collections.synchronizedList(new ArrayList<>());
         private final Set<String> arrived = ConcurrentHashMap.newKeySet();
         private final AtomicBoolean over = new AtomicBoolean();
-        private final TestClient client;
+        private final MqttTestClient client;
         private final CompletableFuture<Void> subscribing;
 
         Subacks(int port) {
-            client = TestClient.connect(port, "subacks", p -> arrived.add(text(p)));
+            client = MqttTestClient.connected(port, "subacks", p -> arrived.add(MqttPackets.payload(p)));
             subscribing = CompletableFuture.runAsync(this::run);
         }
 
@@ -387,16 +381,16 @@ class GrowthIT {
                 String entity = detectors.get(rounds.get() % detectors.size());
                 String descriptor = "{\"stages\":[{\"references\":[\"" + entity + "\"],\"categories\":[\"detector\"],"
                         + "\"where\":{\"relation\":\"dwithin\",\"distance\":" + (5_000 + rounds.get()) + "}}]}";
-                Answer answer =
-                        client.subscribe("suback/" + n, 1, descriptor, n).join();
+                Ack answer =
+                        client.subscribeAsync("suback/" + n, 1, descriptor, n).join();
                 if (answer.refused()) {
                     problems.add(n + " refused: " + answer);
                     continue;
                 }
                 String other = detectors.get((rounds.get() + 1) % detectors.size());
-                client.publish("suback/" + n, 1, n, other).join();
+                client.publishAsync("suback/" + n, 1, n, other).join();
                 awaitArrival(n);
-                client.unsubscribe("suback/" + n, n).join();
+                client.unsubscribeAsync("suback/" + n, n).join();
             }
         }
 

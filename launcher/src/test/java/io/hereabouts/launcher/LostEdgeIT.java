@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
@@ -18,10 +17,12 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -154,22 +155,20 @@ class LostEdgeIT {
     /** A client with a subscription that contains a zone beside the central one. */
     private final class Subscriber {
         private final List<String> received = new CopyOnWriteArrayList<>();
-        private final TestClient client;
+        private final MqttTestClient client;
 
         Subscriber(int port) {
-            client = started.add(TestClient.connect(
-                    port,
-                    "client-" + port,
-                    p -> received.add(new String(p.getPayloadAsBytes(), StandardCharsets.UTF_8))));
+            client = started.add(
+                    MqttTestClient.connected(port, "client-" + port, p -> received.add(MqttPackets.payload(p))));
             String descriptor = "{\"stages\":[{\"references\":[\"" + CITY.centralZone()
                     + "\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"touches\"}}]}";
-            assertThat(client.subscribe("t", 1, descriptor, "n").join()).isEqualTo(new Answer(1, ""));
+            assertThat(client.subscribeAsync("t", 1, descriptor, "n").join()).isEqualTo(Ack.granted(1));
         }
 
         void assertGets(String payload) {
             String zone = CITY.centralZone();
             String neighbor = "zone/" + (Integer.parseInt(zone.substring("zone/".length())) + 1);
-            assertThat(client.publish("t", 1, payload, neighbor).join()).isEqualTo(new Answer(0, ""));
+            assertThat(client.publishAsync("t", 1, payload, neighbor).join()).isEqualTo(Ack.SUCCESS);
             await().atMost(SOON).untilAsserted(() -> assertThat(received).containsExactly(payload));
             received.clear();
         }

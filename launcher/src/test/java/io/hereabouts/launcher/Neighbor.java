@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -16,10 +15,12 @@ import io.hereabouts.testkit.guarantee.NoDeliveryOutsideFilter;
 import io.hereabouts.testkit.guarantee.NoDuplicateDelivery;
 import io.hereabouts.testkit.guarantee.NoLostDelivery;
 import io.hereabouts.testkit.guarantee.PerEntityOrder;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +49,7 @@ final class Neighbor implements AutoCloseable {
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private final Set<String> received = ConcurrentHashMap.newKeySet();
     private final AtomicInteger receivedAtQos0 = new AtomicInteger();
-    private final TestClient client;
+    private final MqttTestClient client;
 
     /** Connects and subscribes. */
     Neighbor(int port, SeededCity city) throws InvalidDescriptorException {
@@ -64,12 +65,12 @@ final class Neighbor implements AutoCloseable {
                 NoDuplicateDelivery.strict(),
                 new NoDeliveryOutsideFilter(),
                 new PerEntityOrder());
-        this.client = TestClient.connect(port, NAME, this::received);
-        assertThat(client.subscribe("zones/#", 2, text, "n").join()).isEqualTo(new Answer(2, ""));
+        this.client = MqttTestClient.connected(port, NAME, this::received);
+        assertThat(client.subscribeAsync("zones/#", 2, text, "n").join()).isEqualTo(Ack.granted(2));
     }
 
     private void received(Mqtt5Publish publish) {
-        String id = new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8).strip();
+        String id = MqttPackets.payload(publish).strip();
         if (publish.getQos().getCode() == 0) {
             receivedAtQos0.incrementAndGet();
         }
@@ -79,10 +80,10 @@ final class Neighbor implements AutoCloseable {
     }
 
     /** Publishes through this client; its name is that of the publisher. Fails if there is no answer for minutes. */
-    CompletableFuture<Answer> publish(TestClient by, String publisher, int qos, int bytes) {
+    CompletableFuture<Ack> publish(MqttTestClient by, String publisher, int qos, int bytes) {
         String id = String.valueOf(numbers.getAndIncrement());
         guarantees.publishing(new Published(id, publisher, TOPIC, zone, qos));
-        return by.publish(TOPIC, qos, id + " ".repeat(bytes - id.length()), zone)
+        return by.publishAsync(TOPIC, qos, id + " ".repeat(bytes - id.length()), zone)
                 .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
                 .thenApply(answer -> {
                     if (answer.code() == 0 && qos > 0) {
@@ -97,7 +98,7 @@ final class Neighbor implements AutoCloseable {
     }
 
     /** One of QoS 1 with a small payload. */
-    CompletableFuture<Answer> publish(TestClient by, String publisher) {
+    CompletableFuture<Ack> publish(MqttTestClient by, String publisher) {
         return publish(by, publisher, 1, 100);
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.ops.OpsEndpoint;
@@ -12,6 +11,8 @@ import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Ports;
@@ -80,8 +81,8 @@ class OperationsIT {
                         .contains("{\"component\":\"resolver\",\"state\":\"not_ready\"")
                         .contains("{\"component\":\"edge\",\"state\":\"not_ready\"")
                         .contains("Kafka at " + stack.kafkaServers() + " does not answer"));
-                try (TestClient client = TestClient.connect(stack.mqttPort(), "away", p -> {})) {
-                    assertThat(client.publish("t", 1, "x", CITY.centralZone())
+                try (MqttTestClient client = MqttTestClient.connected(stack.mqttPort(), "away")) {
+                    assertThat(client.publishAsync("t", 1, "x", CITY.centralZone())
                                     .join()
                                     .refused())
                             .isTrue();
@@ -106,10 +107,10 @@ class OperationsIT {
         String descriptor = "{\"stages\":[{\"references\":[\"" + entity
                 + "\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"touches\"}}]}";
         String neighbor = "zone/" + (Integer.parseInt(entity.substring("zone/".length())) + 1);
-        try (TestClient client = TestClient.connect(port, "client", p -> received.add("one"))) {
-            assertThat(client.subscribe("t", 1, descriptor, "n").join()).isEqualTo(new Answer(1, ""));
+        try (MqttTestClient client = MqttTestClient.connected(port, "client", p -> received.add("one"))) {
+            assertThat(client.subscribeAsync("t", 1, descriptor, "n").join()).isEqualTo(Ack.granted(1));
             for (int i = 0; i < 10; i++) {
-                assertThat(client.publish("t", 1, "x", neighbor).join()).isEqualTo(new Answer(0, ""));
+                assertThat(client.publishAsync("t", 1, "x", neighbor).join()).isEqualTo(Ack.SUCCESS);
             }
             await().atMost(SOON).until(() -> received.size() == 10);
         }

@@ -1,5 +1,6 @@
 package io.hereabouts.launcher;
 
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.concurrent.CompletableFuture;
 
 /** Somebody who publishes about entities, always at the same QoS. Thread-safe. */
@@ -15,7 +16,8 @@ interface Publisher extends AutoCloseable {
 
     /** An MQTT client that comes back after a DISCONNECT. */
     static Publisher mqtt(int port, String name, int qos) {
-        TestClient client = TestClient.reconnecting(port, name);
+        MqttTestClient client =
+                MqttTestClient.builder(port, name).reconnecting().build().connect();
         return new Publisher() {
             @Override
             public int qos() {
@@ -24,7 +26,7 @@ interface Publisher extends AutoCloseable {
 
             @Override
             public CompletableFuture<Boolean> publish(String topic, String payload, String entity) {
-                return client.publish(topic, qos, payload, entity).thenApply(answer -> answer.code() == 0);
+                return client.publishAsync(topic, qos, payload, entity).thenApply(answer -> answer.code() == 0);
             }
 
             @Override

@@ -23,6 +23,8 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.RealCity;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -82,16 +84,16 @@ class RealCityIT {
         try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, world)) {
             Received atX = new Received();
             Received atY = new Received();
-            try (TestClient subscriberX = TestClient.connect(stack.mqttPort(), "x", atX::add);
-                    TestClient subscriberY = TestClient.connect(stack.mqttPort(), "y", atY::add);
-                    TestClient publisher = TestClient.connect(stack.mqttPort(), "p", p -> {})) {
+            try (MqttTestClient subscriberX = MqttTestClient.connected(stack.mqttPort(), "x", atX::add);
+                    MqttTestClient subscriberY = MqttTestClient.connected(stack.mqttPort(), "y", atY::add);
+                    MqttTestClient publisher = MqttTestClient.connected(stack.mqttPort(), "p")) {
                 assertThat(subscriberX
-                                .subscribe(FILTER, 1, RealCity.DETECTORS_AT_MAIN_ROADS, "X")
+                                .subscribeAsync(FILTER, 1, RealCity.DETECTORS_AT_MAIN_ROADS, "X")
                                 .join()
                                 .code())
                         .isEqualTo(1);
                 assertThat(subscriberY
-                                .subscribe(FILTER, 1, RealCity.DETECTORS_AROUND_NEUKOELLN, "Y")
+                                .subscribeAsync(FILTER, 1, RealCity.DETECTORS_AROUND_NEUKOELLN, "Y")
                                 .join()
                                 .code())
                         .isEqualTo(1);
@@ -141,10 +143,10 @@ class RealCityIT {
         assertThat(received.counts()).isEqualTo(expected);
     }
 
-    private static void publishAll(TestClient publisher, Set<String> entities) {
+    private static void publishAll(MqttTestClient publisher, Set<String> entities) {
         for (String entity : entities) {
             assertThat(publisher
-                            .publish("sensors/" + entity + "/traffic", 1, "{\"time\":\"9999\"}", entity)
+                            .publishAsync("sensors/" + entity + "/traffic", 1, "{\"time\":\"9999\"}", entity)
                             .join()
                             .code())
                     .isZero();
@@ -203,7 +205,7 @@ class RealCityIT {
         private final AtomicLong total = new AtomicLong();
 
         synchronized void add(Mqtt5Publish publish) {
-            String entity = String.valueOf(TestClient.userProperty(publish, "entity"));
+            String entity = String.valueOf(MqttPackets.propertyValue(publish, "entity"));
             String time;
             try {
                 time = JSON.readTree(publish.getPayloadAsBytes()).path("time").asText();

@@ -1,10 +1,11 @@
 package io.hereabouts.launcher;
 
-import static io.hereabouts.launcher.RetainedClient.payload;
+import static io.hereabouts.testkit.mqtt.MqttPackets.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.testkit.mqtt.MqttPackets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -39,9 +40,9 @@ record ReceivedNumbers(RetainedClient subscriber, int sensor) {
     }
 
     private List<Integer> numbers(Predicate<Mqtt5Publish> which) {
-        return subscriber.received.stream()
+        return subscriber.received().stream()
                 .filter(which)
-                .filter(publish -> ("sensor/" + sensor).equals(TestClient.userProperty(publish, "entity")))
+                .filter(publish -> ("sensor/" + sensor).equals(MqttPackets.propertyValue(publish, "entity")))
                 .map(publish -> Integer.parseInt(payload(publish)))
                 .toList();
     }

@@ -3,11 +3,12 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class RefusalIT {
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
 
     private EmbeddedStack stack;
-    private TestClient client;
+    private MqttTestClient client;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
@@ -45,11 +46,11 @@ class RefusalIT {
                         "edge.strict-entities", "true"),
                 Map.of());
         stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities());
-        client = TestClient.connect(stack.mqttPort(), "client", p -> {});
+        client = MqttTestClient.connected(stack.mqttPort(), "client");
         // something that must be there before and after
-        assertThat(client.subscribe("kept/#", 1, CITY.oneStageDescriptor(), "kept")
+        assertThat(client.subscribeAsync("kept/#", 1, CITY.oneStageDescriptor(), "kept")
                         .join())
-                .isEqualTo(new Answer(1, ""));
+                .isEqualTo(Ack.granted(1));
     }
 
     @AfterAll
@@ -103,7 +104,8 @@ class RefusalIT {
     void shouldRefuseADescriptor(String name, String descriptor, String reason) {
         Map<String, Map<String, Integer>> before = dump();
 
-        Answer answer = client.subscribe("refused/#", 1, descriptor, "refused").join();
+        Ack answer =
+                client.subscribeAsync("refused/#", 1, descriptor, "refused").join();
 
         assertThat(answer.code()).isEqualTo(0x83);
         assertThat(answer.reason()).contains(reason);
@@ -116,26 +118,26 @@ class RefusalIT {
     void shouldRefuseASecondEntityAndAnUnknownOne() {
         Map<String, Map<String, Integer>> before = dump();
 
-        Answer second = client.publish("a", 1, "x", "zone/1", "zone/2").join();
-        Answer unknown = client.publish("a", 1, "x", "zone/none").join();
-        Answer known = client.publish("a", 1, "x", "zone/1").join();
+        Ack second = client.publishAsync("a", 1, "x", "zone/1", "zone/2").join();
+        Ack unknown = client.publishAsync("a", 1, "x", "zone/none").join();
+        Ack known = client.publishAsync("a", 1, "x", "zone/1").join();
 
         assertThat(second.code()).isEqualTo(0x83);
         assertThat(second.reason()).contains("entity");
         assertThat(unknown.code()).isEqualTo(0x83);
         assertThat(unknown.reason()).contains("zone/none");
-        assertThat(known).isEqualTo(new Answer(0, ""));
+        assertThat(known).isEqualTo(Ack.SUCCESS);
         assertThat(client.isConnected()).isTrue();
         assertThat(dump()).isEqualTo(before);
     }
 
     @Test
     void shouldRefuseHiddenTopics() {
-        try (TestClient hostile = TestClient.connect(stack.mqttPort(), "hostile", p -> {})) {
-            assertThat(hostile.subscribe("$hereabouts/#", 1, null, null).join().refused())
+        try (MqttTestClient hostile = MqttTestClient.connected(stack.mqttPort(), "hostile")) {
+            assertThat(hostile.subscribeAsync("$hereabouts/#", 1).join().refused())
                     .isTrue();
-            Answer published =
-                    hostile.publish("$hereabouts/n/x/a", 1, "x", "zone/1").join();
+            Ack published =
+                    hostile.publishAsync("$hereabouts/n/x/a", 1, "x", "zone/1").join();
             assertThat(published.refused()).isTrue();
         }
     }

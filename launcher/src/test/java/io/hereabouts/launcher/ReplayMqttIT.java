@@ -23,9 +23,10 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,12 +90,11 @@ class ReplayMqttIT {
         for (int i = 0; i < 30; i++) {
             csv.append("detector/nowhere,order,").append(i).append('\n');
         }
-        try (TestClient plainClient = TestClient.connect(stack.mqttPort(), "plain", plain::add);
-                TestClient nearClient = TestClient.connect(stack.mqttPort(), "near", near::add)) {
-            assertThat(plainClient.subscribe("order", 1, null, null).join().refused())
-                    .isFalse();
+        try (MqttTestClient plainClient = MqttTestClient.connected(stack.mqttPort(), "plain", plain::add);
+                MqttTestClient nearClient = MqttTestClient.connected(stack.mqttPort(), "near", near::add)) {
+            assertThat(plainClient.subscribeAsync("order", 1).join().refused()).isFalse();
             assertThat(nearClient
-                            .subscribe("order", 1, CITY.twoStageDescriptor(), "near")
+                            .subscribeAsync("order", 1, CITY.twoStageDescriptor(), "near")
                             .join()
                             .refused())
                     .isFalse();
@@ -117,11 +117,10 @@ class ReplayMqttIT {
     @Test
     void shouldSendAgainInOrderWhatALostConnectionLeftUnacknowledged() throws Exception {
         Received received = new Received();
-        try (TestClient subscriber = TestClient.connect(stack.mqttPort(), "subscriber", received::add);
+        try (MqttTestClient subscriber = MqttTestClient.connected(stack.mqttPort(), "subscriber", received::add);
                 FaultProxy proxy = FaultProxy.to("127.0.0.1", stack.mqttPort());
                 MqttPublicationSink sink = MqttPublicationSink.open(edge(proxy.port()), 200, Duration.ofSeconds(60))) {
-            assertThat(subscriber.subscribe("cut", 1, null, null).join().refused())
-                    .isFalse();
+            assertThat(subscriber.subscribeAsync("cut", 1).join().refused()).isFalse();
             ReplayReport report = replay(rows("cut", 6_000), new Cutting(sink, proxy, 2_000, true));
 
             assertThat(report.sent()).isEqualTo(6_000);
@@ -246,7 +245,7 @@ class ReplayMqttIT {
         private final List<String> payloads = new CopyOnWriteArrayList<>();
 
         void add(Mqtt5Publish publish) {
-            payloads.add(new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8));
+            payloads.add(MqttPackets.payload(publish));
         }
 
         Map<String, List<String>> byEntity() {

@@ -1,8 +1,8 @@
 package io.hereabouts.launcher;
 
-import static io.hereabouts.launcher.RetainedClient.payload;
 import static io.hereabouts.launcher.RetainedClient.publication;
 import static io.hereabouts.launcher.ZoneEdges.IN_ZONE;
+import static io.hereabouts.testkit.mqtt.MqttPackets.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -93,7 +93,7 @@ class RetainedIT {
             for (RetainedClient client : List.of(near, far)) {
                 await().atMost(LONG)
                         .untilAsserted(() -> assertThat(client.got()).containsExactlyInAnyOrder("second R", "qos 0 R"));
-                Mqtt5Publish got = client.received.stream()
+                Mqtt5Publish got = client.received().stream()
                         .filter(p -> payload(p).equals("second"))
                         .findFirst()
                         .orElseThrow();
@@ -190,11 +190,11 @@ class RetainedIT {
                             .build())
                     .join();
             await().atMost(LONG).until(() -> {
-                subscriber.received.clear();
+                subscriber.received().clear();
                 subscriber.subscribe("expiry", Wish.of(1, IN_ZONE));
-                await().atMost(LONG).until(() -> subscriber.received.stream()
+                await().atMost(LONG).until(() -> subscriber.received().stream()
                         .anyMatch(p -> payload(p).equals("long")));
-                return subscriber.received.stream()
+                return subscriber.received().stream()
                                 .allMatch(p -> p.getMessageExpiryInterval().orElseThrow() <= 597)
                         && subscriber.got().equals(List.of("long R"));
             });
@@ -240,7 +240,7 @@ class RetainedIT {
             edges.move(false);
             await().atMost(LONG).until(() -> !isDelivered(publisher, near, "outside"));
             publisher.retain("world", 1, "moved", "sensor/mover");
-            int before = near.received.size();
+            int before = near.received().size();
             edges.move(true);
             await().atMost(LONG).until(() -> near.got().size() > before);
             assertThat(near.got().get(before)).isEqualTo("moved R");
@@ -291,8 +291,9 @@ class RetainedIT {
                         .isLessThanOrEqualTo(atMost));
                 numbers.assertOrder();
             }
-            retained += (int)
-                    subscriber.received.stream().filter(Mqtt5Publish::isRetain).count();
+            retained += (int) subscriber.received().stream()
+                    .filter(Mqtt5Publish::isRetain)
+                    .count();
             subscriber.close();
         }
         System.out.printf("retained under load: %d subscribers, %d retained copies%n", subscribers.size(), retained);
@@ -330,7 +331,7 @@ class RetainedIT {
                     ReceivedNumbers numbers = new ReceivedNumbers(subscriber, 0);
                     numbers.awaitLast(FEW - 1);
                     numbers.assertOrder();
-                    if (subscriber.received.get(0).isRetain()) {
+                    if (subscriber.received().element().isRetain()) {
                         asRetained++;
                     } else {
                         live++;
@@ -362,8 +363,8 @@ class RetainedIT {
                     each.join();
                 }
             }
-            await().atMost(LONG).until(() -> live.received.size() == 400);
-            live.received.forEach(p -> lasts.put(p.getTopic().toString(), payload(p) + " R"));
+            await().atMost(LONG).until(() -> live.received().size() == 400);
+            live.received().forEach(p -> lasts.put(p.getTopic().toString(), payload(p) + " R"));
         }
         try (RetainedClient here = edges.east();
                 RetainedClient there = edges.west()) {

@@ -4,13 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.hivemq.client.mqtt.MqttClient;
-import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.bridge.access.PasswordHash;
 import io.hereabouts.launcher.device.TokenIssuer;
 import io.hereabouts.launcher.device.Trust;
@@ -21,6 +16,8 @@ import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -35,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
@@ -124,7 +120,7 @@ class SecuredCityIT {
                 .filter(id -> !inside.contains(id))
                 .findFirst()
                 .orElseThrow();
-        Mqtt5BlockingClient warden = connected("warden");
+        MqttTestClient warden = connected("warden");
         await().until(() -> publish(warden, inside.first()) == 0);
         for (String entity : inside) {
             assertThat(publish(warden, entity)).as(entity).isZero();
@@ -138,29 +134,19 @@ class SecuredCityIT {
                 .resolve(new DescriptorParser(DescriptorLimits.DEFAULT).parse(CITY.oneStageDescriptor()));
     }
 
-    private Mqtt5BlockingClient connected(String user) {
-        Mqtt5BlockingClient client = MqttClient.builder()
-                .useMqttVersion5()
-                .identifier(user)
-                .serverHost("127.0.0.1")
-                .serverPort(stack.mqttPort())
-                .simpleAuth()
-                .username(user)
-                .password("secret".getBytes(StandardCharsets.UTF_8))
-                .applySimpleAuth()
-                .buildBlocking();
-        client.connect();
-        return client;
+    private MqttTestClient connected(String user) {
+        return MqttTestClient.builder(stack.mqttPort(), user)
+                .credentials(user, "secret")
+                .build()
+                .connect();
     }
 
     /** Each member has rights of its own; whom they are taken from is no member any more. */
     @Test
     void shouldShareAmongThoseWhoseRolesGrantIt() throws Exception {
-        Mqtt5BlockingClient warden = connected("warden");
-        Mqtt5BlockingClient near = connected("near");
-        Mqtt5BlockingClient wide = connected("wide");
-        List<String> toNear = entitiesOf(near);
-        List<String> toWide = entitiesOf(wide);
+        MqttTestClient warden = connected("warden");
+        MqttTestClient near = connected("near");
+        MqttTestClient wide = connected("wide");
         assertThat(share(near)).isEqualTo(1);
         assertThat(share(wide)).isEqualTo(1);
         assertThat(share(warden)).isEqualTo(0x87);
@@ -171,62 +157,48 @@ class SecuredCityIT {
             assertThat(publish(warden, entity)).isZero();
             published.add(entity);
         }
-        await().untilAsserted(() -> assertThat(Stream.concat(toNear.stream(), toWide.stream()))
+        await().untilAsserted(() -> assertThat(Stream.concat(entitiesOf(near).stream(), entitiesOf(wide).stream()))
                 .containsExactlyInAnyOrderElementsOf(published));
-        assertThat(toNear).isNotEmpty();
+        assertThat(entitiesOf(near)).isNotEmpty();
 
         Path next = Files.writeString(
                 file.resolveSibling("next.yaml"),
                 Files.readString(file).replace("within: {neighborhoods: [here]}", "within: {categories: [zone]}"));
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        await().until(() -> !near.getState().isConnected());
-        toWide.clear();
+        await().until(() -> !near.isConnected());
+        wide.received().clear();
         for (String entity : inside()) {
             assertThat(publish(warden, entity)).isZero();
         }
-        await().untilAsserted(() -> assertThat(toWide).containsExactlyInAnyOrderElementsOf(inside()));
+        await().untilAsserted(() -> assertThat(entitiesOf(wide)).containsExactlyInAnyOrderElementsOf(inside()));
         warden.disconnect();
         wide.disconnect();
     }
 
-    private static List<String> entitiesOf(Mqtt5BlockingClient client) {
-        List<String> entities = new CopyOnWriteArrayList<>();
-        client.toAsync()
-                .publishes(
-                        MqttGlobalPublishFilter.ALL,
-                        p -> entities.add(String.valueOf(TestClient.userProperty(p, "entity"))));
-        return entities;
+    private static List<String> entitiesOf(MqttTestClient client) {
+        return client.received().stream()
+                .map(p -> String.valueOf(MqttPackets.propertyValue(p, "entity")))
+                .toList();
     }
 
     /** The reason code. */
-    private static int share(Mqtt5BlockingClient client) {
-        Mqtt5Subscribe subscribe = Mqtt5Subscribe.builder()
-                .topicFilter("$share/g/traffic/#")
-                .qos(MqttQos.AT_LEAST_ONCE)
-                .userProperties()
-                .add("neighborhood", DescriptorParser.onOneLine(CITY.oneStageDescriptor()))
-                .applyUserProperties()
-                .build();
+    private static int share(MqttTestClient client) {
         try {
-            return client.subscribe(subscribe).getReasonCodes().get(0).getCode();
+            return client.subscribe(
+                            "$share/g/traffic/#",
+                            MqttQos.AT_LEAST_ONCE,
+                            "neighborhood",
+                            DescriptorParser.onOneLine(CITY.oneStageDescriptor()))
+                    .getReasonCodes()
+                    .get(0)
+                    .getCode();
         } catch (Mqtt5SubAckException e) {
             return e.getMqttMessage().getReasonCodes().get(0).getCode();
         }
     }
 
-    private static int publish(Mqtt5BlockingClient client, String entity) {
-        try {
-            client.publishWith()
-                    .topic("traffic/now")
-                    .qos(MqttQos.AT_LEAST_ONCE)
-                    .userProperties()
-                    .add("entity", entity)
-                    .applyUserProperties()
-                    .send();
-            return 0;
-        } catch (Mqtt5PubAckException e) {
-            return e.getMqttMessage().getReasonCode().getCode();
-        }
+    private static int publish(MqttTestClient client, String entity) {
+        return client.publishAsync("traffic/now", 1, "", entity).join().code();
     }
 
     @Test

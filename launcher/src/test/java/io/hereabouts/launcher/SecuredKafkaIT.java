@@ -7,12 +7,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,17 +81,18 @@ class SecuredKafkaIT {
                     Map.of());
             List<String> received = new CopyOnWriteArrayList<>();
             try (EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities());
-                    TestClient client = TestClient.connect(
-                            stack.mqttPort(),
-                            "client",
-                            p -> received.add(new String(p.getPayloadAsBytes(), StandardCharsets.UTF_8)))) {
+                    MqttTestClient client = MqttTestClient.connected(
+                            stack.mqttPort(), "client", p -> received.add(MqttPackets.payload(p)))) {
                 String zone = CITY.centralZone();
                 String descriptor = "{\"stages\":[{\"references\":[\"" + zone
                         + "\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"touches\"}}]}";
                 String neighbor = "zone/" + (Integer.parseInt(zone.substring("zone/".length())) + 1);
 
-                assertThat(client.subscribe("t", 1, descriptor, "n").join()).isEqualTo(new Answer(1, ""));
-                assertThat(client.publish("t", 1, "through", neighbor).join().code())
+                assertThat(client.subscribeAsync("t", 1, descriptor, "n").join())
+                        .isEqualTo(Ack.granted(1));
+                assertThat(client.publishAsync("t", 1, "through", neighbor)
+                                .join()
+                                .code())
                         .isZero();
 
                 await().until(() -> received.contains("through"));

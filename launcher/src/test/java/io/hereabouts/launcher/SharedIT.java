@@ -4,16 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.kafka.Explanation;
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.ops.Started;
-import java.nio.charset.StandardCharsets;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -22,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -46,7 +45,7 @@ class SharedIT {
 
     private TwoEdges stack;
     private Started clients = new Started();
-    private TestClient publisher;
+    private MqttTestClient publisher;
     private int sent;
 
     @BeforeAll
@@ -62,7 +61,7 @@ class SharedIT {
     @BeforeEach
     void connectPublisher() {
         clients = new Started();
-        publisher = clients.add(TestClient.connect(stack.west.port(), "publisher", p -> {}));
+        publisher = clients.add(MqttTestClient.connected(stack.west.port(), "publisher"));
         sent = 0;
     }
 
@@ -77,15 +76,15 @@ class SharedIT {
 
     /** At a steady rate, in turn about all entities; returns when all are acknowledged. */
     private void publish(String topic, int count) {
-        List<CompletableFuture<Answer>> answers = new ArrayList<>();
+        List<CompletableFuture<Ack>> answers = new ArrayList<>();
         long next = System.nanoTime();
         for (int i = 0; i < count; i++, sent++) {
             String entity = ENTITIES.get(sent % ENTITIES.size());
-            answers.add(publisher.publish(topic, 1, String.valueOf(sent), entity));
+            answers.add(publisher.publishAsync(topic, 1, String.valueOf(sent), entity));
             next += TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
             LockSupport.parkNanos(next - System.nanoTime());
         }
-        answers.forEach(answer -> assertThat(answer.join()).isEqualTo(new Answer(0, "")));
+        answers.forEach(answer -> assertThat(answer.join()).isEqualTo(Ack.SUCCESS));
     }
 
     private void assertNothingMissing(String neighborhoodId, List<GroupMember> members) {
@@ -209,7 +208,7 @@ class SharedIT {
         GroupMember west =
                 member(stack.west, "away-west", 3_600).subscribe("$share/g/away", 1, GroupMember.ELSEWHERE, "shared");
         east.disconnect();
-        await().atMost(SOON).until(() -> !east.client.getState().isConnected());
+        await().atMost(SOON).until(() -> !east.client.isConnected());
         west.awaitAllOfARound(() -> {
             int from = sent;
             publish("away", ENTITIES.size());
@@ -225,32 +224,26 @@ class SharedIT {
 
     @Test
     void shouldFollowTheRulesOfMqttForSharedSubscriptions() throws Exception {
-        assertThat(publisher.publish("rules", 1, "0", ENTITIES.get(0)).join()).isEqualTo(new Answer(0, ""));
+        assertThat(publisher.publishAsync("rules", 1, "0", ENTITIES.get(0)).join())
+                .isEqualTo(Ack.SUCCESS);
         retain("rules", "1", ENTITIES.get(1));
         GroupMember member = member(stack.east, "rules-member", 0);
-        member.client
-                .subscribe(Mqtt5Subscribe.builder()
-                        .topicFilter("$share/g/rules")
-                        .qos(MqttQos.AT_MOST_ONCE)
-                        .userProperties(Mqtt5UserProperties.builder()
-                                .add("neighborhood", GroupMember.ELSEWHERE)
-                                .add("neighborhood-id", "shared")
-                                .build())
-                        .build())
-                .join();
+        member.subscribe("$share/g/rules", 0, GroupMember.ELSEWHERE, "shared");
         GroupMember witness =
                 member(stack.east, "rules-witness", 0).subscribe("rules", 1, GroupMember.ELSEWHERE, "own");
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(witness.numbers("own")).containsExactly(1));
-        assertThat(publisher.publish("rules", 1, "2", ENTITIES.get(0)).join()).isEqualTo(new Answer(0, ""));
+        assertThat(publisher.publishAsync("rules", 1, "2", ENTITIES.get(0)).join())
+                .isEqualTo(Ack.SUCCESS);
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(member.numbers("shared")).isNotEmpty());
         assertThat(member.numbers("shared")).as("nothing that is retained").containsExactly(2);
-        assertThat(member.received.get(0).getQos()).isEqualTo(MqttQos.AT_MOST_ONCE);
-        assertThat(member.received.get(0).getTopic()).hasToString("rules");
+        assertThat(member.client.received().element().getQos()).isEqualTo(MqttQos.AT_MOST_ONCE);
+        assertThat(member.client.received().element().getTopic()).hasToString("rules");
 
         member.unsubscribe("$share/g/rules");
-        assertThat(publisher.publish("rules", 1, "3", ENTITIES.get(0)).join()).isEqualTo(new Answer(0, ""));
+        assertThat(publisher.publishAsync("rules", 1, "3", ENTITIES.get(0)).join())
+                .isEqualTo(Ack.SUCCESS);
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(witness.numbers("own")).contains(3));
         assertThat(member.numbers("shared")).containsExactly(2);
@@ -260,19 +253,14 @@ class SharedIT {
                         .noneMatch(key -> key.contains("rules-member")));
     }
 
-    private void retain(String topic, String payload, String entity) throws Exception {
+    private void retain(String topic, String payload, String entity) {
         GroupMember retains = member(stack.west, "retains", 0);
         retains.client
-                .publish(Mqtt5Publish.builder()
-                        .topic(topic)
-                        .qos(MqttQos.AT_LEAST_ONCE)
+                .blocking()
+                .publish(MqttPackets.message(topic, MqttQos.AT_LEAST_ONCE, payload, "entity", entity)
+                        .extend()
                         .retain(true)
-                        .payload(payload.getBytes(StandardCharsets.UTF_8))
-                        .userProperties(Mqtt5UserProperties.builder()
-                                .add("entity", entity)
-                                .build())
-                        .build())
-                .get(60, TimeUnit.SECONDS);
+                        .build());
     }
 
     @Test
@@ -280,23 +268,21 @@ class SharedIT {
         GroupMember one = member(stack.west, "plain-1", 0);
         GroupMember two = member(stack.west, "plain-2", 0);
         for (GroupMember each : List.of(one, two)) {
-            each.client
-                    .subscribeWith()
-                    .topicFilter("$share/g/plain")
-                    .qos(MqttQos.AT_LEAST_ONCE)
-                    .send()
-                    .join();
+            each.client.subscribe("$share/g/plain", MqttQos.AT_LEAST_ONCE);
         }
         for (int i = 0; i < 50; i++) {
-            assertThat(publisher.publish("plain", 1, String.valueOf(i)).join()).isEqualTo(new Answer(0, ""));
+            assertThat(publisher.publishAsync("plain", 1, String.valueOf(i)).join())
+                    .isEqualTo(Ack.SUCCESS);
         }
-        await().atMost(SOON).until(() -> one.received.size() + two.received.size() == 50);
+        await().atMost(SOON)
+                .until(() ->
+                        one.client.received().size() + two.client.received().size() == 50);
         Set<Integer> numbers = new HashSet<>();
-        one.received.forEach(p -> numbers.add(GroupMember.number(p)));
-        two.received.forEach(p -> numbers.add(GroupMember.number(p)));
+        one.client.received().forEach(p -> numbers.add(GroupMember.number(p)));
+        two.client.received().forEach(p -> numbers.add(GroupMember.number(p)));
         assertThat(numbers).hasSize(50);
-        assertThat(one.received).isNotEmpty();
-        assertThat(two.received).isNotEmpty();
+        assertThat(one.client.received()).isNotEmpty();
+        assertThat(two.client.received()).isNotEmpty();
     }
 
     @Test
@@ -333,7 +319,7 @@ class SharedIT {
                         .redirectErrorStream(true)
                         .start()))
                 .process();
-        List<String> lines = new java.util.concurrent.CopyOnWriteArrayList<>();
+        List<String> lines = new CopyOnWriteArrayList<>();
         var unused =
                 CompletableFuture.runAsync(() -> mosquitto.inputReader().lines().forEach(lines::add));
         await().atMost(SOON).until(() -> lines.stream().anyMatch(line -> line.startsWith("Subscribed")));

@@ -3,7 +3,6 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
@@ -16,6 +15,9 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -82,7 +84,7 @@ class SharedKillIT {
             GroupMember atEast,
             int westPort,
             GroupMember atWest,
-            TestClient publisher) {}
+            MqttTestClient publisher) {}
 
     private Two begin(Duration expiry) throws Exception {
         startResolver(expiry);
@@ -97,7 +99,7 @@ class SharedKillIT {
                 member(eastPort, "at-east"),
                 westPort,
                 member(westPort, "at-west"),
-                started.add(TestClient.connect(westPort, "publisher", p -> {})));
+                started.add(MqttTestClient.connected(westPort, "publisher")));
     }
 
     private void startResolver(Duration expiry) throws Exception {
@@ -202,7 +204,7 @@ class SharedKillIT {
         }
     }
 
-    private void awaitAllGoTo(GroupMember member, TestClient publisher) {
+    private void awaitAllGoTo(GroupMember member, MqttTestClient publisher) {
         member.awaitAllOfARound(() -> {
             int from = sent;
             publish(publisher, ROUND, () -> {});
@@ -210,24 +212,24 @@ class SharedKillIT {
         });
     }
 
-    private void publish(TestClient publisher, int count, Runnable inTheMiddle) {
-        List<CompletableFuture<Answer>> answers = new ArrayList<>();
+    private void publish(MqttTestClient publisher, int count, Runnable inTheMiddle) {
+        List<CompletableFuture<Ack>> answers = new ArrayList<>();
         long next = System.nanoTime();
         for (int i = 0; i < count; i++, sent++) {
             if (i == count / 2) {
                 inTheMiddle.run();
             }
-            answers.add(publisher.publish("t", 1, String.valueOf(sent), ENTITIES.get(sent % ROUND)));
+            answers.add(publisher.publishAsync("t", 1, String.valueOf(sent), ENTITIES.get(sent % ROUND)));
             next += TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
             LockSupport.parkNanos(next - System.nanoTime());
         }
-        answers.forEach(answer -> assertThat(answer.join()).isEqualTo(new Answer(0, "")));
+        answers.forEach(answer -> assertThat(answer.join()).isEqualTo(Ack.SUCCESS));
     }
 
     private static void assertRepeatsAreKnownByTheirId(List<GroupMember> members) {
         Map<Integer, String> ids = new HashMap<>();
-        members.forEach(member -> member.received.forEach(publish -> {
-            String id = String.valueOf(TestClient.userProperty(publish, "publication-id"));
+        members.forEach(member -> member.client.received().forEach(publish -> {
+            String id = String.valueOf(MqttPackets.propertyValue(publish, "publication-id"));
             assertThat(ids.merge(GroupMember.number(publish), id, (one, other) -> one))
                     .isEqualTo(id);
         }));

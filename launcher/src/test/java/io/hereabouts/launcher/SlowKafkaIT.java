@@ -3,7 +3,6 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -17,6 +16,8 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -96,20 +97,20 @@ class SlowKafkaIT {
     @Test
     void shouldAcknowledgeLateAndDeliverEverythingWhileKafkaIsSlow() {
         Neighbor neighbor = rig.neighbor();
-        TestClient publisher = started.add(TestClient.connect(rig.port(), "publisher", p -> {}));
+        MqttTestClient publisher = started.add(MqttTestClient.connected(rig.port(), "publisher"));
         rig.line().delay(BELOW_TIMEOUT);
 
         for (int i = 0; i < 3; i++) {
             long start = System.nanoTime();
-            assertThat(neighbor.publish(publisher, "publisher").join()).isEqualTo(new Answer(0, ""));
+            assertThat(neighbor.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
             assertThat(System.nanoTime() - start).as("late").isGreaterThanOrEqualTo(BELOW_TIMEOUT.toNanos());
         }
-        List<CompletableFuture<Answer>> answers = new ArrayList<>();
+        List<CompletableFuture<Ack>> answers = new ArrayList<>();
         for (int i = 0; i < SOME; i++) {
             answers.add(neighbor.publish(publisher, "publisher", 1 + i % 2, 100));
         }
 
-        assertThat(answers.stream().map(CompletableFuture::join)).containsOnly(new Answer(0, ""));
+        assertThat(answers.stream().map(CompletableFuture::join)).containsOnly(Ack.SUCCESS);
         neighbor.awaitAcknowledged();
         assertThat(NotReady.reasons(health)).isEmpty();
         assertThat(publisher.isConnected()).as("never disconnected").isTrue();
@@ -138,32 +139,34 @@ class SlowKafkaIT {
                 .until(() -> counted("hereabouts.router.dropped") + counted("hereabouts.router.threads.died") > 0);
         assertThat(counted("hereabouts.router.threads.died")).isZero();
         rig.line().restore();
-        TestClient publisher = started.add(TestClient.connect(rig.port(), "publisher", p -> {}));
-        assertThat(rig.neighbor().publish(publisher, "publisher").join()).isEqualTo(new Answer(0, ""));
+        MqttTestClient publisher = started.add(MqttTestClient.connected(rig.port(), "publisher"));
+        assertThat(rig.neighbor().publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
         rig.neighbor().verify();
     }
 
     @Test
     void shouldAcknowledgeNothingThatKafkaDidNotTakeInTimeAndGoOnAfterwards() {
         Neighbor neighbor = rig.neighbor();
-        TestClient publisher = started.add(TestClient.connect(rig.port(), "publisher", p -> {}));
+        MqttTestClient publisher = started.add(MqttTestClient.connected(rig.port(), "publisher"));
         for (int i = 0; i < SOME; i++) {
-            assertThat(neighbor.publish(publisher, "publisher").join()).isEqualTo(new Answer(0, ""));
+            assertThat(neighbor.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
         }
-        TestClient flood = started.add(TestClient.connect(rig.port(), "flood", p -> {}));
-        TestClient exact = started.add(TestClient.resuming(rig.port(), "exact"));
+        MqttTestClient flood = started.add(MqttTestClient.connected(rig.port(), "flood"));
+        MqttTestClient exact = started.add(
+                MqttTestClient.builder(rig.port(), "exact").reconnecting().build());
+        exact.resumeSession(600);
 
         rig.line().delay(BEYOND_TIMEOUT);
         long start = System.nanoTime();
-        CompletableFuture<Answer> held = neighbor.publish(publisher, "publisher");
-        CompletableFuture<Answer> once = neighbor.publish(exact, "exact", 2, 100);
+        CompletableFuture<Ack> held = neighbor.publish(publisher, "publisher");
+        CompletableFuture<Ack> once = neighbor.publish(exact, "exact", 2, 100);
         for (int i = 0; i < FLOOD; i++) {
             var unused = neighbor.publish(flood, "flood", 0, LARGE);
         }
 
         await().until(() -> dropped("kafka") >= FLOOD - WITHIN_BOUND);
         assertThat(held).as("QoS 0 is bounded, not timed out").isNotDone();
-        Answer disconnected = held.join();
+        Ack disconnected = held.join();
         assertThat(disconnected.code()).isEqualTo(KAFKA_AWAY);
         assertThat(disconnected.reason()).contains("Kafka has not acknowledged");
         assertThat(publisher.isConnected()).isFalse();
@@ -171,7 +174,7 @@ class SlowKafkaIT {
         await().atMost(SOON).until(() -> dropped("kafka") == FLOOD);
         assertRefused(neighbor, "refused");
 
-        assertThat(once.join()).as("QoS 2 is written however long it takes").isEqualTo(new Answer(0, ""));
+        assertThat(once.join()).as("QoS 2 is written however long it takes").isEqualTo(Ack.SUCCESS);
         // that Kafka took something at last does not make it fast
         assertRefused(neighbor, "refused too");
         assertPlainGoesOn();
@@ -179,9 +182,9 @@ class SlowKafkaIT {
         int acknowledged = neighbor.acknowledged();
         rig.line().restore();
         await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
-        TestClient next = started.add(TestClient.connect(rig.port(), "next", p -> {}));
-        assertThat(neighbor.publish(next, "next").join()).isEqualTo(new Answer(0, ""));
-        assertThat(neighbor.publish(exact, "exact", 2, 100).join()).isEqualTo(new Answer(0, ""));
+        MqttTestClient next = started.add(MqttTestClient.connected(rig.port(), "next"));
+        assertThat(neighbor.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
+        assertThat(neighbor.publish(exact, "exact", 2, 100).join()).isEqualTo(Ack.SUCCESS);
         assertThat(neighbor.acknowledged()).isEqualTo(acknowledged + 2);
         neighbor.verify();
         assertThat(FLOOD - neighbor.receivedAtQos0())
@@ -191,18 +194,20 @@ class SlowKafkaIT {
 
     @Test
     void shouldAcknowledgeNothingWhileKafkaIsCutOffAndGoOnAfterwards() {
-        TestClient exact = started.add(TestClient.resuming(rig.port(), "exact"));
+        MqttTestClient exact = started.add(
+                MqttTestClient.builder(rig.port(), "exact").reconnecting().build());
+        exact.resumeSession(600);
         cutOffAndGoOn(exact, rig.line()::blackhole);
         cutOffAndGoOn(exact, rig.line()::cut);
     }
 
-    private void cutOffAndGoOn(TestClient exact, Runnable cutOff) {
+    private void cutOffAndGoOn(MqttTestClient exact, Runnable cutOff) {
         Neighbor neighbor = rig.neighbor();
-        TestClient publisher = started.add(TestClient.connect(rig.port(), "publisher", p -> {}));
-        assertThat(neighbor.publish(publisher, "publisher").join()).isEqualTo(new Answer(0, ""));
+        MqttTestClient publisher = started.add(MqttTestClient.connected(rig.port(), "publisher"));
+        assertThat(neighbor.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
 
         cutOff.run();
-        CompletableFuture<Answer> once = neighbor.publish(exact, "exact", 2, 100);
+        CompletableFuture<Ack> once = neighbor.publish(exact, "exact", 2, 100);
         assertThat(neighbor.publish(publisher, "publisher").join().code()).isEqualTo(KAFKA_AWAY);
         await().atMost(SOON).until(() -> NotReady.reasons(health).stream()
                 .anyMatch(reason -> reason.startsWith("edge: Kafka does not answer")));
@@ -211,16 +216,16 @@ class SlowKafkaIT {
         assertThat(once).as("QoS 2 waits for Kafka").isNotDone();
 
         rig.line().restore();
-        assertThat(once.join()).isEqualTo(new Answer(0, ""));
+        assertThat(once.join()).isEqualTo(Ack.SUCCESS);
         await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
-        TestClient next = started.add(TestClient.connect(rig.port(), "next", p -> {}));
-        assertThat(neighbor.publish(next, "next").join()).isEqualTo(new Answer(0, ""));
+        MqttTestClient next = started.add(MqttTestClient.connected(rig.port(), "next"));
+        assertThat(neighbor.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
         neighbor.verify();
     }
 
     private void assertRefused(Neighbor neighbor, String name) {
-        TestClient client = started.add(TestClient.connect(rig.port(), name, p -> {}));
-        Answer answer = neighbor.publish(client, name).join();
+        MqttTestClient client = started.add(MqttTestClient.connected(rig.port(), name));
+        Ack answer = neighbor.publish(client, name).join();
         assertThat(answer.code()).isEqualTo(KAFKA_AWAY);
         assertThat(answer.reason()).contains("Kafka does not answer");
         assertThat(client.isConnected()).as("refused by a PUBACK").isTrue();
@@ -232,10 +237,10 @@ class SlowKafkaIT {
 
     private void assertPlainGoesOn() {
         List<String> received = new CopyOnWriteArrayList<>();
-        TestClient plain = started.add(TestClient.connect(
+        MqttTestClient plain = started.add(MqttTestClient.connected(
                 rig.port(), "plain", p -> received.add(p.getTopic().toString())));
-        assertThat(plain.subscribe("plain/#", 1, null, null).join()).isEqualTo(new Answer(1, ""));
-        assertThat(plain.publish("plain/x", 1, "plain").join()).isEqualTo(new Answer(0, ""));
+        assertThat(plain.subscribeAsync("plain/#", 1).join()).isEqualTo(Ack.granted(1));
+        assertThat(plain.publishAsync("plain/x", 1, "plain").join()).isEqualTo(Ack.SUCCESS);
         await().untilAsserted(() -> assertThat(received).containsExactly("plain/x"));
         plain.close();
     }

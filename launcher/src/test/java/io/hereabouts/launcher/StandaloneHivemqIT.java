@@ -4,14 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import com.hivemq.client.mqtt.MqttClient;
-import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.access.PasswordHash;
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.KafkaConnection;
@@ -20,11 +15,13 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,35 +65,35 @@ class StandaloneHivemqIT {
                                 "mqtt.allow-anonymous", "true",
                                 "bridge.topics", "signs/#"))) {
             awaitListening(hivemq);
-            List<String> near = new CopyOnWriteArrayList<>();
-            List<String> far = new CopyOnWriteArrayList<>();
-            try (TestClient inside = TestClient.connect(hivemq.port(), "inside", p -> near.add(payload(p)));
-                    TestClient outside = TestClient.connect(stack.mqttPort(), "outside", p -> far.add(payload(p)))) {
+            try (MqttTestClient inside = MqttTestClient.connected(hivemq.port(), "inside");
+                    MqttTestClient outside = MqttTestClient.connected(stack.mqttPort(), "outside")) {
                 String descriptor = CITY.twoStageDescriptor();
-                assertThat(inside.subscribe("t/#", 1, descriptor, "n").join()).isEqualTo(new Answer(1, ""));
-                assertThat(outside.subscribe("t/#", 1, descriptor, "n").join()).isEqualTo(new Answer(1, ""));
+                assertThat(inside.subscribeAsync("t/#", 1, descriptor, "n").join())
+                        .isEqualTo(Ack.granted(1));
+                assertThat(outside.subscribeAsync("t/#", 1, descriptor, "n").join())
+                        .isEqualTo(Ack.granted(1));
 
                 List<String> detectors = CITY.entities().stream()
                         .filter(e -> e.isA(Category.of("detector")))
                         .map(e -> e.id().value())
                         .toList();
-                List<CompletableFuture<Answer>> answers = new ArrayList<>();
+                List<CompletableFuture<Ack>> answers = new ArrayList<>();
                 for (String detector : detectors) {
-                    answers.add(inside.publish("t/in", 1, detector, detector));
-                    answers.add(outside.publish("t/out", 1, detector, detector));
+                    answers.add(inside.publishAsync("t/in", 1, detector, detector));
+                    answers.add(outside.publishAsync("t/out", 1, detector, detector));
                 }
-                assertThat(answers.stream().map(CompletableFuture::join)).containsOnly(new Answer(0, ""));
+                assertThat(answers.stream().map(CompletableFuture::join)).containsOnly(Ack.SUCCESS);
 
                 List<String> expected = twice(new Oracle(CITY.entities(), List.of())
                         .resolve(new DescriptorParser(Settings.descriptorLimits(settings)).parse(descriptor)));
                 assertThat(expected).isNotEmpty().hasSizeLessThan(detectors.size());
                 await().atMost(START).untilAsserted(() -> {
-                    assertThat(near).containsExactlyInAnyOrderElementsOf(expected);
-                    assertThat(far).containsExactlyInAnyOrderElementsOf(expected);
+                    assertThat(inside.payloads()).containsExactlyInAnyOrderElementsOf(expected);
+                    assertThat(outside.payloads()).containsExactlyInAnyOrderElementsOf(expected);
                 });
 
-                Answer refused =
-                        inside.subscribe("t/#", 1, "{\"stages\":[", "bad").join();
+                Ack refused =
+                        inside.subscribeAsync("t/#", 1, "{\"stages\":[", "bad").join();
                 assertThat(refused.code()).isEqualTo(0x83);
                 assertThat(refused.reason()).contains("$: malformed JSON at line 1");
                 assertThat(inside.isConnected()).isTrue();
@@ -109,59 +106,42 @@ class StandaloneHivemqIT {
 
     private static void shouldMissNothingWhileHivemqIsStopped(StandaloneHivemq hivemq, EmbeddedStack stack)
             throws Exception {
-        List<String> received = new CopyOnWriteArrayList<>();
-        Mqtt5BlockingClient sleeper = client(hivemq.port(), "sleeper");
-        sleeper.toAsync().publishes(MqttGlobalPublishFilter.ALL, p -> received.add(payload(p)));
-        sleeper.connectWith().sessionExpiryInterval(3_600).send();
-        sleeper.subscribeWith().topicFilter("s").qos(MqttQos.EXACTLY_ONCE).send();
+        MqttTestClient sleeper = MqttTestClient.create(hivemq.port(), "sleeper");
+        sleeper.startSession(3_600);
+        sleeper.subscribe("s", MqttQos.EXACTLY_ONCE);
         retain(sleeper, "before");
         sleeper.disconnect();
         hivemq.process().terminate(STOP);
-        try (TestClient publisher = TestClient.connect(stack.mqttPort(), "publisher", p -> {})) {
+        try (MqttTestClient publisher = MqttTestClient.connected(stack.mqttPort(), "publisher")) {
             for (int i = 0; i < 20; i++) {
                 assertThat(publisher
-                                .publish("s", 2, String.valueOf(i), "zone/1")
+                                .publishAsync("s", 2, String.valueOf(i), "zone/1")
                                 .join())
-                        .isEqualTo(new Answer(0, ""));
+                        .isEqualTo(Ack.SUCCESS);
             }
         }
-        Mqtt5BlockingClient elsewhere = client(stack.mqttPort(), "elsewhere");
+        MqttTestClient elsewhere = MqttTestClient.create(stack.mqttPort(), "elsewhere");
         elsewhere.connect();
         retain(elsewhere, "meanwhile");
         elsewhere.disconnect();
         hivemq.restart();
         awaitListening(hivemq);
-        assertThat(sleeper.connectWith()
-                        .cleanStart(false)
-                        .sessionExpiryInterval(0)
-                        .send()
-                        .isSessionPresent())
-                .isTrue();
-        await().atMost(START).untilAsserted(() -> assertThat(received)
+        assertThat(sleeper.resumeSession(0)).isTrue();
+        await().atMost(START).untilAsserted(() -> assertThat(sleeper.payloads())
                 .containsExactlyElementsOf(
                         IntStream.range(0, 20).mapToObj(String::valueOf).toList()));
-        sleeper.subscribeWith().topicFilter("signs/1").send();
+        sleeper.subscribe("signs/1", MqttQos.EXACTLY_ONCE);
         await().atMost(START)
-                .untilAsserted(() -> assertThat(received).hasSize(21).endsWith("meanwhile"));
+                .untilAsserted(() -> assertThat(sleeper.payloads()).hasSize(21).endsWith("meanwhile"));
         sleeper.disconnect();
     }
 
-    private static Mqtt5BlockingClient client(int port, String id) {
-        return MqttClient.builder()
-                .useMqttVersion5()
-                .identifier(id)
-                .serverHost("127.0.0.1")
-                .serverPort(port)
-                .buildBlocking();
-    }
-
-    private static void retain(Mqtt5BlockingClient client, String payload) {
-        client.publishWith()
-                .topic("signs/1")
-                .qos(MqttQos.AT_LEAST_ONCE)
-                .retain(true)
-                .payload(payload.getBytes(StandardCharsets.UTF_8))
-                .send();
+    private static void retain(MqttTestClient client, String payload) {
+        client.blocking()
+                .publish(MqttPackets.message("signs/1", MqttQos.AT_LEAST_ONCE, payload)
+                        .extend()
+                        .retain(true)
+                        .build());
     }
 
     @Test
@@ -186,7 +166,7 @@ class StandaloneHivemqIT {
                 await().atMost(START)
                         .until(() ->
                                 hivemq.process().output().contains("is ready, Kafka at " + kafka.bootstrapServers()));
-                assertThat(catchThrowable(() -> TestClient.connect(hivemq.port(), "client", p -> {})))
+                assertThat(catchThrowable(() -> MqttTestClient.connected(hivemq.port(), "client")))
                         .as("nothing says who may come in")
                         .hasMessageContaining("NOT_AUTHORIZED");
                 hivemq.process().terminate(STOP);
@@ -232,23 +212,14 @@ class StandaloneHivemqIT {
                                 "security.file",
                                 file.toString()))) {
             awaitListening(hivemq);
-            assertThat(catchThrowable(() -> TestClient.connect(hivemq.port(), "client", p -> {})))
+            assertThat(catchThrowable(() -> MqttTestClient.connected(hivemq.port(), "client")))
                     .hasMessageContaining("NOT_AUTHORIZED");
-            Mqtt5BlockingClient alice = MqttClient.builder()
-                    .useMqttVersion5()
-                    .serverHost("127.0.0.1")
-                    .serverPort(hivemq.port())
-                    .simpleAuth()
-                    .username("alice")
-                    .password("secret".getBytes(StandardCharsets.UTF_8))
-                    .applySimpleAuth()
-                    .buildBlocking();
+            MqttTestClient alice = MqttTestClient.builder(hivemq.port(), "alice")
+                    .credentials("alice", "secret")
+                    .build();
             alice.connect();
-            alice.publishWith().topic("chat/x").qos(MqttQos.AT_LEAST_ONCE).send();
-            assertThat(catchThrowable(() -> alice.publishWith()
-                            .topic("traffic")
-                            .qos(MqttQos.AT_LEAST_ONCE)
-                            .send()))
+            alice.publish("chat/x", MqttQos.AT_LEAST_ONCE, "");
+            assertThat(catchThrowable(() -> alice.publish("traffic", MqttQos.AT_LEAST_ONCE, "")))
                     .isInstanceOf(Mqtt5PubAckException.class);
         }
     }
@@ -266,9 +237,5 @@ class StandaloneHivemqIT {
             ids.forEach(all::add);
         }
         return all;
-    }
-
-    private static String payload(Mqtt5Publish publish) {
-        return new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
     }
 }

@@ -5,12 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.EdgeConfig;
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,9 +102,9 @@ class SubackMeansActiveIT {
     }
 
     private void shouldNotSucceedWithoutRouters(int port) {
-        try (TestClient client = TestClient.connect(port, "late", p -> {})) {
-            Answer answer =
-                    client.subscribe("late/#", 1, descriptor(-1), "late").join();
+        try (MqttTestClient client = MqttTestClient.connected(port, "late")) {
+            Ack answer =
+                    client.subscribeAsync("late/#", 1, descriptor(-1), "late").join();
             assertThat(answer.code()).isEqualTo(0x97);
             assertThat(answer.reason()).isNotBlank();
         }
@@ -111,8 +112,8 @@ class SubackMeansActiveIT {
 
     private void run(int near, int far, TwoRouters routers) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(SUBSCRIBERS);
-        try (TestClient publisher = TestClient.connect(far, "publisher", p -> {});
-                TestClient holder = TestClient.connect(far, "holder", p -> {})) {
+        try (MqttTestClient publisher = MqttTestClient.connected(far, "publisher");
+                MqttTestClient holder = MqttTestClient.connected(far, "holder")) {
             for (int i = 0; i < 10; i++) {
                 subscribe(holder, "known/#", descriptor(i), "known-" + i);
             }
@@ -138,9 +139,9 @@ class SubackMeansActiveIT {
         }
     }
 
-    private void rounds(int subscriber, int port, TestClient publisher) throws Exception {
+    private void rounds(int subscriber, int port, MqttTestClient publisher) throws Exception {
         Random random = new Random(subscriber);
-        try (TestClient client = TestClient.connect(port, "subscriber-" + subscriber, this::received)) {
+        try (MqttTestClient client = MqttTestClient.connected(port, "subscriber-" + subscriber, this::received)) {
             for (int round = subscriber; round < ROUNDS; round += SUBSCRIBERS) {
                 String id = "n" + round;
                 String topic = "probe/" + round;
@@ -156,7 +157,7 @@ class SubackMeansActiveIT {
                     missed.add(topic + " about " + entity);
                 }
                 awaited.remove(topic);
-                client.unsubscribe(topic, id).join();
+                client.unsubscribeAsync(topic, id).join();
                 done.incrementAndGet();
             }
         }
@@ -164,30 +165,35 @@ class SubackMeansActiveIT {
 
     /** The publish is sent by the thread that completes the SUBACK. */
     private void subscribeAndPublish(
-            TestClient client, TestClient publisher, String topic, String descriptor, String id, String entity) {
-        Optional<Answer> published = Optional.empty();
+            MqttTestClient client,
+            MqttTestClient publisher,
+            String topic,
+            String descriptor,
+            String id,
+            String entity) {
+        Optional<Ack> published = Optional.empty();
         while (published.isEmpty()) {
-            published = client.subscribe(topic, 1, descriptor, id)
+            published = client.subscribeAsync(topic, 1, descriptor, id)
                     .thenCompose(answer -> {
                         if (answer.code() == 0x97) {
                             refused.incrementAndGet();
-                            return CompletableFuture.completedFuture(Optional.<Answer>empty());
+                            return CompletableFuture.completedFuture(Optional.<Ack>empty());
                         }
-                        assertThat(answer).isEqualTo(new Answer(1, ""));
-                        return publisher.publish(topic, 1, "x", entity).thenApply(Optional::of);
+                        assertThat(answer).isEqualTo(Ack.granted(1));
+                        return publisher.publishAsync(topic, 1, "x", entity).thenApply(Optional::of);
                     })
                     .join();
         }
-        assertThat(published).contains(new Answer(0, ""));
+        assertThat(published).contains(Ack.SUCCESS);
     }
 
-    private void subscribe(TestClient client, String filter, String descriptor, String id) {
-        Answer answer = client.subscribe(filter, 1, descriptor, id).join();
+    private void subscribe(MqttTestClient client, String filter, String descriptor, String id) {
+        Ack answer = client.subscribeAsync(filter, 1, descriptor, id).join();
         while (answer.code() == 0x97) {
             refused.incrementAndGet();
-            answer = client.subscribe(filter, 1, descriptor, id).join();
+            answer = client.subscribeAsync(filter, 1, descriptor, id).join();
         }
-        assertThat(answer).isEqualTo(new Answer(1, ""));
+        assertThat(answer).isEqualTo(Ack.granted(1));
     }
 
     private void received(Mqtt5Publish publish) {
@@ -211,14 +217,14 @@ class SubackMeansActiveIT {
     /** Publications about all detectors at a steady rate, to one subscriber of a neighborhood. */
     private final class Background implements AutoCloseable {
         private final AtomicLong sent = new AtomicLong();
-        private final TestClient client;
-        private final TestClient subscriber;
+        private final MqttTestClient client;
+        private final MqttTestClient subscriber;
         private final Thread thread;
         private volatile boolean stopped;
 
         Background(int port) {
-            client = TestClient.connect(port, "background", p -> {});
-            subscriber = TestClient.connect(port, "background-subscriber", p -> {});
+            client = MqttTestClient.connected(port, "background");
+            subscriber = MqttTestClient.connected(port, "background-subscriber");
             subscribe(subscriber, "background/#", descriptor(-2), "background");
             thread = new Thread(this::run, "background");
             thread.start();
@@ -229,7 +235,7 @@ class SubackMeansActiveIT {
             long start = System.nanoTime();
             for (long n = 0; !stopped; n++) {
                 LockSupport.parkNanos(start + n * interval - System.nanoTime());
-                var unused = client.publish("background/x", 0, "x", detectors.get((int) (n % detectors.size())));
+                var unused = client.publishAsync("background/x", 0, "x", detectors.get((int) (n % detectors.size())));
                 sent.incrementAndGet();
             }
         }

@@ -4,18 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
-import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
-import io.hereabouts.launcher.TestClient.Answer;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -49,44 +44,21 @@ class TakeoverIT {
 
     /** A client with a session that lasts, what it is handed, and the DISCONNECT that it gets. */
     private static final class Roamer {
-        final List<String> received;
-        final CompletableFuture<Mqtt5Disconnect> disconnected = new CompletableFuture<>();
-        final Mqtt5AsyncClient client;
+        final MqttTestClient client;
         final boolean sessionPresent;
 
         Roamer(int port, String id) {
-            client = Mqtt5Client.builder()
-                    .identifier(id)
-                    .serverHost("127.0.0.1")
-                    .serverPort(port)
-                    .addDisconnectedListener(context -> {
-                        if (context.getCause() instanceof Mqtt5DisconnectException said) {
-                            disconnected.complete(said.getMqttMessage());
-                        }
-                    })
-                    .buildAsync();
-            received = TwoEdges.received(client);
-            sessionPresent = client.connect(Mqtt5Connect.builder()
-                            .cleanStart(false)
-                            .sessionExpiryInterval(FOREVER)
-                            .build())
-                    .join()
-                    .isSessionPresent();
+            client = MqttTestClient.create(port, id);
+            sessionPresent = client.resumeSession(FOREVER);
         }
 
         void subscribe(String topic) {
-            client.subscribeWith()
-                    .topicFilter(topic)
-                    .qos(MqttQos.AT_LEAST_ONCE)
-                    .userProperties(Mqtt5UserProperties.of(
-                            Mqtt5UserProperty.of("neighborhood", TwoEdges.neighborhood()),
-                            Mqtt5UserProperty.of("neighborhood-id", "here")))
-                    .send()
-                    .join();
+            client.subscribe(
+                    topic, MqttQos.AT_LEAST_ONCE, "neighborhood", TwoEdges.neighborhood(), "neighborhood-id", "here");
         }
 
-        void assertTakenOverBy(String edge) throws Exception {
-            Mqtt5Disconnect said = disconnected.get(60, TimeUnit.SECONDS);
+        void assertTakenOverBy(String edge) {
+            Mqtt5Disconnect said = client.awaitDisconnect();
             assertThat(said.getReasonCode().getCode()).isEqualTo(0x8E);
             assertThat(said.getReasonString().orElseThrow()).hasToString("the client has connected to edge " + edge);
         }
@@ -99,9 +71,11 @@ class TakeoverIT {
     }
 
     private void publish(String topic, String payload) {
-        try (TestClient publisher = TestClient.connect(stack.west.port(), "publisher", p -> {})) {
-            assertThat(publisher.publish(topic, 1, payload, TwoEdges.neighbor()).join())
-                    .isEqualTo(new Answer(0, ""));
+        try (MqttTestClient publisher = MqttTestClient.connected(stack.west.port(), "publisher")) {
+            assertThat(publisher
+                            .publishAsync(topic, 1, payload, TwoEdges.neighbor())
+                            .join())
+                    .isEqualTo(Ack.SUCCESS);
         }
     }
 
@@ -116,12 +90,12 @@ class TakeoverIT {
         for (int i = 0; i < ids.size(); i++) {
             Roamer atWest = new Roamer(stack.west.port(), ids.get(i));
             atEast.get(i).assertTakenOverBy("west");
-            atWest.client.disconnectWith().sessionExpiryInterval(0).send().join();
+            atWest.client.endSession();
         }
 
         assertThat(ids).noneMatch(id -> {
             Roamer back = new Roamer(stack.east.port(), id);
-            back.client.disconnectWith().sessionExpiryInterval(0).send().join();
+            back.client.endSession();
             return back.sessionPresent;
         });
     }
@@ -131,7 +105,8 @@ class TakeoverIT {
         Roamer atEast = new Roamer(stack.east.port(), "roamer");
         atEast.subscribe("roam");
         publish("roam", "at east");
-        await().atMost(SOON).untilAsserted(() -> assertThat(atEast.received).containsExactly("at east"));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(atEast.client.payloads()).containsExactly("at east"));
 
         Roamer atWest = new Roamer(stack.west.port(), "roamer");
         assertThat(atWest.sessionPresent).isFalse();
@@ -146,19 +121,21 @@ class TakeoverIT {
                 .asString()
                 .endsWith("|west"));
         publish("roam", "at west");
-        await().atMost(SOON).untilAsserted(() -> assertThat(atWest.received).containsExactly("at west"));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(atWest.client.payloads()).containsExactly("at west"));
 
         Roamer again = new Roamer(stack.east.port(), "roamer");
         assertThat(again.sessionPresent).as("nothing of it is left at east").isFalse();
         atWest.assertTakenOverBy("east");
         again.subscribe("roam");
         publish("roam", "at east again");
-        await().atMost(SOON).untilAsserted(() -> assertThat(again.received).containsExactly("at east again"));
-        assertThat(atEast.received).containsExactly("at east");
-        assertThat(atWest.received).containsExactly("at west");
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(again.client.payloads()).containsExactly("at east again"));
+        assertThat(atEast.client.payloads()).containsExactly("at east");
+        assertThat(atWest.client.payloads()).containsExactly("at west");
         assertThat(keys(TwoEdges.TOPICS.sessions(), "roamer")).hasSize(1);
 
-        again.client.disconnectWith().sessionExpiryInterval(0).send().join();
+        again.client.endSession();
         await().atMost(SOON)
                 .until(() -> keys(TwoEdges.TOPICS.sessions(), "roamer").isEmpty());
         await().atMost(SOON)
@@ -171,15 +148,15 @@ class TakeoverIT {
     void shouldEndTheSessionThatSleepsOnAnotherEdge() {
         Roamer sleeper = new Roamer(stack.east.port(), "sleeper");
         sleeper.subscribe("sleep");
-        sleeper.client.disconnect().join();
+        sleeper.client.disconnect();
         assertThat(keys(TwoEdges.TOPICS.subscriptions(), "sleeper")).hasSize(1);
 
         Roamer awake = new Roamer(stack.west.port(), "sleeper");
         await().atMost(SOON)
                 .until(() -> keys(TwoEdges.TOPICS.subscriptions(), "sleeper").isEmpty()
                         && keys(TwoEdges.TOPICS.interests(), "|sleep|").isEmpty());
-        assertThat(awake.client.getState().isConnected()).isTrue();
-        awake.client.disconnectWith().sessionExpiryInterval(0).send().join();
+        assertThat(awake.client.isConnected()).isTrue();
+        awake.client.endSession();
         await().atMost(SOON)
                 .until(() -> keys(TwoEdges.TOPICS.sessions(), "sleeper").isEmpty());
     }
@@ -191,38 +168,27 @@ class TakeoverIT {
         other.subscribe("peace");
         List<Integer> reasons = new CopyOnWriteArrayList<>();
         for (int port : new int[] {stack.east.port(), stack.west.port()}) {
-            Mqtt5AsyncClient fighter = stack.add(new Closing(Mqtt5Client.builder()
-                            .identifier("fighter")
-                            .serverHost("127.0.0.1")
-                            .serverPort(port)
-                            .addDisconnectedListener(context -> {
-                                if (context.getCause() instanceof Mqtt5DisconnectException said) {
-                                    reasons.add(said.getMqttMessage()
-                                            .getReasonCode()
-                                            .getCode());
-                                }
-                            })
-                            .automaticReconnect()
-                            .initialDelay(10, TimeUnit.MILLISECONDS)
-                            .maxDelay(50, TimeUnit.MILLISECONDS)
-                            .applyAutomaticReconnect()
-                            .buildAsync()))
-                    .client();
-            fighter.connect().join();
+            stack.add(MqttTestClient.builder(port, "fighter")
+                            .configure(options -> options.addDisconnectedListener(context -> {
+                                        if (context.getCause() instanceof Mqtt5DisconnectException said) {
+                                            reasons.add(said.getMqttMessage()
+                                                    .getReasonCode()
+                                                    .getCode());
+                                        }
+                                    })
+                                    .automaticReconnect()
+                                    .initialDelay(10, TimeUnit.MILLISECONDS)
+                                    .maxDelay(50, TimeUnit.MILLISECONDS)
+                                    .applyAutomaticReconnect())
+                            .build())
+                    .connect();
         }
         await().atMost(SOON).until(() -> reasons.size() >= 20);
         assertThat(reasons).as("never both, nor neither").contains(0x8E);
         publish("peace", "undisturbed");
-        await().atMost(SOON).untilAsserted(() -> assertThat(other.received).containsExactly("undisturbed"));
-        assertThat(other.disconnected).isNotDone();
-        other.client.disconnectWith().sessionExpiryInterval(0).send().join();
-    }
-
-    /** Disconnects at the end of the class. */
-    private record Closing(Mqtt5AsyncClient client) implements AutoCloseable {
-        @Override
-        public void close() {
-            client.disconnect().exceptionally(e -> null).join();
-        }
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(other.client.payloads()).containsExactly("undisturbed"));
+        assertThat(other.client.disconnectCause()).isEmpty();
+        other.client.endSession();
     }
 }

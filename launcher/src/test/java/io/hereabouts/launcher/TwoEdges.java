@@ -1,9 +1,5 @@
 package io.hereabouts.launcher;
 
-import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
@@ -23,11 +19,8 @@ import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Kafka, a resolver, a router and the edges east and west, with a proxy before east. */
 final class TwoEdges implements AutoCloseable {
@@ -88,26 +81,6 @@ final class TwoEdges implements AutoCloseable {
 
     <T extends AutoCloseable> T add(T what) {
         return started.add(what);
-    }
-
-    /** What a client is handed, in its order. */
-    static List<String> received(Mqtt5AsyncClient client) {
-        List<String> received = new CopyOnWriteArrayList<>();
-        client.publishes(MqttGlobalPublishFilter.ALL, p -> received.add(text(p)));
-        return received;
-    }
-
-    static String text(Mqtt5Publish publish) {
-        return new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
-    }
-
-    /** A client that is not connected yet. */
-    static Mqtt5AsyncClient client(int port, String id) {
-        return Mqtt5Client.builder()
-                .identifier(id)
-                .serverHost("127.0.0.1")
-                .serverPort(port)
-                .buildAsync();
     }
 
     /** A neighborhood that has {@link #neighbor()} in it. */

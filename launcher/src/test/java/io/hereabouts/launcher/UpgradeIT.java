@@ -2,11 +2,12 @@ package io.hereabouts.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -89,12 +90,12 @@ class UpgradeIT {
     @Test
     void shouldRefusePublicationsWhereAReleaseIsHalfInstalled() throws Exception {
         ChildProcess edge = edge("half", Release.halfInstalled(folder.resolve("half-installed")));
-        TestClient client = started.add(TestClient.connect(edge.port("mqtt"), "half", p -> {}));
+        MqttTestClient client = started.add(MqttTestClient.connected(edge.port("mqtt"), "half"));
         Map<Integer, Integer> before = written();
 
-        Answer answer = client.publish("t", 1, "x", city.centralZone()).get(30, TimeUnit.SECONDS);
+        Ack answer = client.publishAsync("t", 1, "x", city.centralZone()).get(30, TimeUnit.SECONDS);
 
-        assertThat(answer).isEqualTo(new Answer(0x80, "internal error"));
+        assertThat(answer).isEqualTo(new Ack(0x80, "internal error"));
         assertThat(written()).isEqualTo(before);
     }
 

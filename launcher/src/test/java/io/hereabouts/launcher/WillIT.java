@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
@@ -12,8 +11,10 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5WillPublish;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.launcher.TestClient.Answer;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,9 +66,10 @@ class WillIT {
         stack.line.restore();
         topic = "wills/" + test.getDisplayName().replaceAll("[^A-Za-z]", "");
         heard = new CopyOnWriteArrayList<>();
-        TestClient listener = ofTest.add(TestClient.connect(stack.west.port(), "listener", heard::add));
-        assertThat(listener.subscribe(topic, 2, TwoEdges.neighborhood(), "here").join())
-                .isEqualTo(new Answer(2, ""));
+        MqttTestClient listener = ofTest.add(MqttTestClient.connected(stack.west.port(), "listener", heard::add));
+        assertThat(listener.subscribeAsync(topic, 2, TwoEdges.neighborhood(), "here")
+                        .join())
+                .isEqualTo(Ack.granted(2));
     }
 
     @AfterEach
@@ -75,7 +78,7 @@ class WillIT {
     }
 
     private List<String> heard() {
-        return heard.stream().map(TwoEdges::text).toList();
+        return heard.stream().map(MqttPackets::payload).toList();
     }
 
     private Mqtt5WillPublish will(String payload, long delaySeconds) {
@@ -83,14 +86,15 @@ class WillIT {
                 .topic(topic)
                 .qos(MqttQos.AT_LEAST_ONCE)
                 .payload(payload.getBytes(StandardCharsets.UTF_8))
-                .userProperties(Mqtt5UserProperties.of(Mqtt5UserProperty.of("entity", TwoEdges.neighbor())))
+                .userProperties(MqttPackets.userProperties("entity", TwoEdges.neighbor()))
                 .delayInterval(delaySeconds)
                 .build();
     }
 
-    private Mqtt5AsyncClient connect(int port, String id, Mqtt5WillPublish will, boolean cleanStart, long expiry) {
-        Mqtt5AsyncClient client = TwoEdges.client(port, id);
-        client.connect(Mqtt5Connect.builder()
+    private MqttTestClient connect(int port, String id, Mqtt5WillPublish will, boolean cleanStart, long expiry) {
+        MqttTestClient client = MqttTestClient.create(port, id);
+        client.async()
+                .connect(Mqtt5Connect.builder()
                         .cleanStart(cleanStart)
                         .sessionExpiryInterval(expiry)
                         .willPublish(will)
@@ -101,14 +105,13 @@ class WillIT {
 
     /** What is published now comes behind what was published before. */
     private void assertHeardOnly(String... wills) {
-        TestClient marker = ofTest.add(TestClient.connect(stack.east.port(), "marker-" + topic.hashCode(), p -> {}));
-        assertThat(marker.publish(topic, 1, "marker", TwoEdges.neighbor()).join())
-                .isEqualTo(new Answer(0, ""));
+        MqttTestClient marker = ofTest.add(MqttTestClient.connected(stack.east.port(), "marker-" + topic.hashCode()));
+        assertThat(marker.publishAsync(topic, 1, "marker", TwoEdges.neighbor()).join())
+                .isEqualTo(Ack.SUCCESS);
         await().atMost(SOON).until(() -> heard().contains("marker"));
         assertThat(heard())
-                .containsExactlyInAnyOrderElementsOf(java.util.stream.Stream.concat(
-                                java.util.stream.Stream.of(wills), java.util.stream.Stream.of("marker"))
-                        .toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.concat(Stream.of(wills), Stream.of("marker")).toList());
         heard.clear();
     }
 
@@ -130,17 +133,13 @@ class WillIT {
 
     @Test
     void shouldPublishTheWillOfALostConnectionAsItWasAsked() {
-        Mqtt5AsyncClient plain = TwoEdges.client(stack.east.port(), "plain");
-        List<String> plainly = TwoEdges.received(plain);
-        plain.connect().join();
-        plain.subscribeWith()
-                .topicFilter(topic)
-                .qos(MqttQos.AT_LEAST_ONCE)
-                .send()
-                .join();
+        MqttTestClient plain = MqttTestClient.create(stack.east.port(), "plain");
+        plain.connect();
+        plain.subscribe(topic, MqttQos.AT_LEAST_ONCE);
         await().atMost(SOON).until(() -> hasPlainInterest());
         for (MqttQos qos : MqttQos.values()) {
-            TwoEdges.client(stack.line.port(), "mourner")
+            MqttTestClient.create(stack.line.port(), "mourner")
+                    .async()
                     .connect(Mqtt5Connect.builder()
                             .willPublish(Mqtt5WillPublish.builder()
                                     .topic(topic)
@@ -166,7 +165,7 @@ class WillIT {
 
             await().atMost(SOON).until(() -> !heard.isEmpty());
             Mqtt5Publish will = heard.get(0);
-            assertThat(TwoEdges.text(will)).isEqualTo("gone");
+            assertThat(MqttPackets.payload(will)).isEqualTo("gone");
             assertThat(will.getQos()).isEqualTo(qos);
             assertThat(will.getContentType().orElseThrow()).hasToString("text/plain");
             assertThat(will.getResponseTopic().orElseThrow()).hasToString("answers");
@@ -180,24 +179,25 @@ class WillIT {
                     .doesNotContain("publication-id=forged");
             stack.line.restore();
             assertHeardOnly("gone");
-            await().atMost(SOON).until(() -> plainly.contains("marker"));
-            assertThat(plainly)
+            await().atMost(SOON).until(() -> plain.payloads().contains("marker"));
+            assertThat(plain.payloads())
                     .as("once, by the edge, and not by the broker besides")
                     .containsExactlyInAnyOrder("gone", "marker");
-            plainly.clear();
+            plain.received().clear();
             assertNoneKept();
         }
     }
 
     @Test
     void shouldKeepSilentWhenTheClientSaysThatItGoesAndSpeakWhenItWantsThat() {
-        Mqtt5AsyncClient polite = connect(stack.east.port(), "polite", will("not this", 0), true, 0);
-        polite.disconnect().join();
+        MqttTestClient polite = connect(stack.east.port(), "polite", will("not this", 0), true, 0);
+        polite.disconnect();
         assertNoneKept();
         assertHeardOnly();
 
-        Mqtt5AsyncClient frank = connect(stack.east.port(), "frank", will("as I said", 0), true, 0);
-        frank.disconnectWith()
+        MqttTestClient frank = connect(stack.east.port(), "frank", will("as I said", 0), true, 0);
+        frank.async()
+                .disconnectWith()
                 .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                 .send()
                 .join();
@@ -208,8 +208,9 @@ class WillIT {
     /** Nobody closes anything: the edge hears nothing for one and a half keep-alives. */
     @Test
     void shouldPublishWhenTheKeepAliveRunsOut() {
-        Mqtt5AsyncClient silent = TwoEdges.client(stack.line.port(), "silent");
-        silent.connect(Mqtt5Connect.builder()
+        MqttTestClient silent = MqttTestClient.create(stack.line.port(), "silent");
+        silent.async()
+                .connect(Mqtt5Connect.builder()
                         .keepAlive(1)
                         .willPublish(will("silent", 0))
                         .build())
@@ -225,14 +226,8 @@ class WillIT {
         stack.line.cut();
         assertThat(keptFor("returns")).as("kept while it waits").hasSize(1);
         stack.line.restore();
-        Mqtt5AsyncClient returned = TwoEdges.client(stack.line.port(), "returns");
-        assertThat(returned.connect(Mqtt5Connect.builder()
-                                .cleanStart(false)
-                                .sessionExpiryInterval(0)
-                                .build())
-                        .join()
-                        .isSessionPresent())
-                .isTrue();
+        MqttTestClient returned = MqttTestClient.create(stack.line.port(), "returns");
+        assertThat(returned.resumeSession(0)).isTrue();
         assertNoneKept();
         assertHeardOnly();
 
@@ -245,10 +240,10 @@ class WillIT {
         assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isGreaterThanOrEqualTo(2_000);
         await().atMost(SOON).until(() -> heard().contains("with the session"));
         assertThat(heard()).doesNotContain("before the new one");
-        Mqtt5AsyncClient anew = TwoEdges.client(stack.east.port(), "anew");
-        anew.connect(Mqtt5Connect.builder().cleanStart(true).build()).join();
+        MqttTestClient anew = MqttTestClient.create(stack.east.port(), "anew");
+        anew.connect();
         await().atMost(SOON).until(() -> heard().contains("before the new one"));
-        anew.disconnect().join();
+        anew.disconnect();
         assertNoneKept();
         stack.line.restore();
         assertHeardOnly("after the delay", "with the session", "before the new one");
@@ -261,9 +256,9 @@ class WillIT {
         await().atMost(SOON).untilAsserted(() -> assertThat(heard()).containsExactly("first"));
         connect(stack.east.port(), "twin", will("third", 3600), false, FOREVER);
         await().atMost(SOON).until(() -> keptFor("twin").size() == 1);
-        Mqtt5AsyncClient last = connect(stack.east.port(), "twin", will("fourth", 0), true, 0);
+        MqttTestClient last = connect(stack.east.port(), "twin", will("fourth", 0), true, 0);
         await().atMost(SOON).untilAsserted(() -> assertThat(heard()).containsExactly("first", "third"));
-        last.disconnect().join();
+        last.disconnect();
         assertNoneKept();
         assertHeardOnly("first", "third");
     }
@@ -274,10 +269,10 @@ class WillIT {
         String id = "mover-" + delaySeconds;
         connect(stack.east.port(), id, will("left east", delaySeconds), true, FOREVER);
 
-        Mqtt5AsyncClient moved = connect(stack.west.port(), id, will("left west", 0), false, 0);
+        MqttTestClient moved = connect(stack.west.port(), id, will("left west", 0), false, 0);
 
         await().atMost(SOON).until(() -> heard().contains("left east"));
-        moved.disconnect().join();
+        moved.disconnect();
         assertNoneKept();
         assertHeardOnly("left east");
     }
@@ -323,7 +318,7 @@ class WillIT {
                 .qos(qos)
                 .retain(true)
                 .payload(payload.getBytes(StandardCharsets.UTF_8))
-                .userProperties(Mqtt5UserProperties.of(Mqtt5UserProperty.of("entity", TwoEdges.neighbor())))
+                .userProperties(MqttPackets.userProperties("entity", TwoEdges.neighbor()))
                 .build();
     }
 
@@ -331,13 +326,13 @@ class WillIT {
     private void assertRetained(String... payloads) {
         await().atMost(SOON).untilAsserted(() -> {
             List<Mqtt5Publish> received = new CopyOnWriteArrayList<>();
-            try (TestClient late = TestClient.connect(stack.west.port(), "late", received::add)) {
-                assertThat(late.subscribe(topic, 1, TwoEdges.neighborhood(), "here")
+            try (MqttTestClient late = MqttTestClient.connected(stack.west.port(), "late", received::add)) {
+                assertThat(late.subscribeAsync(topic, 1, TwoEdges.neighborhood(), "here")
                                 .join())
-                        .isEqualTo(new Answer(1, ""));
-                await().atMost(Duration.ofSeconds(5))
-                        .untilAsserted(() ->
-                                assertThat(received).extracting(TwoEdges::text).containsExactly(payloads));
+                        .isEqualTo(Ack.granted(1));
+                await().atMost(Duration.ofSeconds(5)).untilAsserted(() -> assertThat(received)
+                        .extracting(MqttPackets::payload)
+                        .containsExactly(payloads));
                 assertThat(received).allMatch(Mqtt5Publish::isRetain);
             }
         });

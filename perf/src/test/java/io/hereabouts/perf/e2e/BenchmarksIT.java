@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import io.hereabouts.perf.Benchmarks;
 import io.hereabouts.perf.harness.Invariant;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -81,29 +80,18 @@ class BenchmarksIT {
     /** Somebody else who publishes all the time. */
     private static final class Busy implements AutoCloseable {
 
-        private final Mqtt5BlockingClient client;
+        private final MqttTestClient client;
         private final CompletableFuture<Void> publishing;
         private volatile boolean over;
 
         Busy(int port) {
-            client = Mqtt5Client.builder()
-                    .identifier("busy")
-                    .serverHost("127.0.0.1")
-                    .serverPort(port)
-                    .buildBlocking();
-            client.connect();
+            client = MqttTestClient.connected(port, "busy");
             publishing = CompletableFuture.runAsync(this::publish);
         }
 
         private void publish() {
             while (!over) {
-                client.publishWith()
-                        .topic("busy")
-                        .qos(MqttQos.AT_LEAST_ONCE)
-                        .userProperties()
-                        .add("entity", "bus/1")
-                        .applyUserProperties()
-                        .send();
+                client.publish("busy", MqttQos.AT_LEAST_ONCE, "", "entity", "bus/1");
             }
         }
 

@@ -1,0 +1,52 @@
+package io.hereabouts.testkit.mqtt;
+
+import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5MessageException;
+import com.hivemq.client.mqtt.mqtt5.message.Mqtt5ReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
+import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAck;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
+import java.util.Optional;
+
+/**
+ * The outcome of a request: its acknowledgement, or the DISCONNECT that came instead.
+ *
+ * @param code reason code; -1 if the request failed otherwise, as when the connection was lost
+ * @param reason reason string of a refusal, or empty
+ */
+public record Ack(int code, String reason) {
+
+    /** Reason code 0x00. */
+    public static final Ack SUCCESS = new Ack(0, "");
+
+    /** The SUBACK that grants this QoS. */
+    public static Ack granted(int qos) {
+        return new Ack(qos, "");
+    }
+
+    public boolean refused() {
+        return code < 0 || code >= 0x80;
+    }
+
+    static Ack of(Throwable failure) {
+        Throwable cause = failure;
+        while (!(cause instanceof Mqtt5MessageException) && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        Object packet = cause instanceof Mqtt5MessageException e ? e.getMqttMessage() : cause;
+        if (packet instanceof Mqtt5SubAck suback) {
+            return of(suback.getReasonCodes().get(0), suback.getReasonString());
+        }
+        if (packet instanceof Mqtt5PubAck puback) {
+            return of(puback.getReasonCode(), puback.getReasonString());
+        }
+        if (packet instanceof Mqtt5Disconnect disconnect) {
+            return of(disconnect.getReasonCode(), disconnect.getReasonString());
+        }
+        return new Ack(-1, String.valueOf(packet));
+    }
+
+    private static Ack of(Mqtt5ReasonCode code, Optional<MqttUtf8String> reason) {
+        return new Ack(code.getCode(), reason.map(Object::toString).orElse(""));
+    }
+}

@@ -1,0 +1,67 @@
+package io.hereabouts.testkit.mqtt;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Builds and reads MQTT 5 packets. Payloads are UTF-8; user properties are given as name, value, name, value. */
+public final class MqttPackets {
+
+    private MqttPackets() {}
+
+    /** A PUBLISH; {@code extend()} sets its other fields. */
+    public static Mqtt5Publish message(String topic, MqttQos qos, String payload, String... userProperties) {
+        return Mqtt5Publish.builder()
+                .topic(topic)
+                .qos(qos)
+                .payload(payload.getBytes(StandardCharsets.UTF_8))
+                .userProperties(userProperties(userProperties))
+                .build();
+    }
+
+    /** A SUBSCRIBE to one topic filter. */
+    public static Mqtt5Subscribe subscription(String topicFilter, MqttQos qos, String... userProperties) {
+        return Mqtt5Subscribe.builder()
+                .topicFilter(topicFilter)
+                .qos(qos)
+                .userProperties(userProperties(userProperties))
+                .build();
+    }
+
+    public static Mqtt5UserProperties userProperties(String... namesAndValues) {
+        List<Mqtt5UserProperty> all = new ArrayList<>();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            all.add(Mqtt5UserProperty.of(namesAndValues[i], namesAndValues[i + 1]));
+        }
+        return Mqtt5UserProperties.of(all);
+    }
+
+    /** @param code 0, 1 or 2 */
+    public static MqttQos qos(int code) {
+        return Objects.requireNonNull(MqttQos.fromCode(code), () -> "QoS is " + code + ", expected 0, 1 or 2");
+    }
+
+    public static String payload(Mqtt5Publish publish) {
+        return new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
+    }
+
+    /** The values of all user properties of this name, in their order. */
+    public static List<String> propertyValues(Mqtt5Publish publish, String name) {
+        return publish.getUserProperties().asList().stream()
+                .filter(property -> property.getName().toString().equals(name))
+                .map(property -> property.getValue().toString())
+                .toList();
+    }
+
+    /** The first of {@link #propertyValues}; null if there is none. */
+    public static @Nullable String propertyValue(Mqtt5Publish publish, String name) {
+        return propertyValues(publish, name).stream().findFirst().orElse(null);
+    }
+}

@@ -1,0 +1,287 @@
+package io.hereabouts.testkit.mqtt;
+
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.lifecycle.MqttClientAutoReconnect;
+import com.hivemq.client.mqtt.lifecycle.MqttClientDisconnectedContext;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
+import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuth;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An MQTT 5 client of a broker on the loopback address that records what it receives and why it was disconnected.
+ *
+ * <p>{@link #subscribe} and {@link #publish} block, and throw if they are refused. The methods named {@code ...Async}
+ * never fail: they complete with an {@link Ack}. Everything else is available from {@link #blocking} and {@link #async},
+ * the two views of the HiveMQ MQTT Client underneath. Thread-safe.
+ */
+public final class MqttTestClient implements AutoCloseable {
+
+    private static final Duration DISCONNECT_TIMEOUT = Duration.ofMinutes(1);
+
+    private final BlockingQueue<Mqtt5Publish> received = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Throwable> disconnectCause = new CompletableFuture<>();
+    private final Mqtt5AsyncClient client;
+
+    private MqttTestClient(Builder builder) {
+        client = builder.client
+                .addDisconnectedListener(context -> disconnectCause.complete(context.getCause()))
+                .buildAsync();
+        Consumer<Mqtt5Publish> listener = builder.listener == null ? received::add : builder.listener;
+        if (builder.manualAcknowledgement) {
+            client.publishes(MqttGlobalPublishFilter.ALL, listener, Runnable::run, true);
+        } else {
+            client.publishes(MqttGlobalPublishFilter.ALL, listener);
+        }
+    }
+
+    public static Builder builder(int port, String clientId) {
+        return new Builder(port, clientId);
+    }
+
+    /** A client that is not connected yet. */
+    public static MqttTestClient create(int port, String clientId) {
+        return builder(port, clientId).build();
+    }
+
+    /** A client that has connected with Clean Start. */
+    public static MqttTestClient connected(int port, String clientId) {
+        return create(port, clientId).connect();
+    }
+
+    /** The same with a {@link Builder#listener}. */
+    public static MqttTestClient connected(int port, String clientId, Consumer<Mqtt5Publish> listener) {
+        return builder(port, clientId).listener(listener).build().connect();
+    }
+
+    public Mqtt5BlockingClient blocking() {
+        return client.toBlocking();
+    }
+
+    public Mqtt5AsyncClient async() {
+        return client;
+    }
+
+    /** Connects with Clean Start; the session ends with the connection. */
+    public MqttTestClient connect() {
+        blocking().connect();
+        return this;
+    }
+
+    /** As {@link #connect}; the reason code of the CONNACK instead of an exception. */
+    public int tryConnect() {
+        try {
+            return blocking().connect().getReasonCode().getCode();
+        } catch (Mqtt5ConnAckException e) {
+            return e.getMqttMessage().getReasonCode().getCode();
+        }
+    }
+
+    /** Connects with Clean Start and this Session Expiry Interval. */
+    public MqttTestClient startSession(long expirySeconds) {
+        blocking().connectWith().sessionExpiryInterval(expirySeconds).send();
+        return this;
+    }
+
+    /** Connects without Clean Start and with this Session Expiry Interval; Session Present of the CONNACK. */
+    public boolean resumeSession(long expirySeconds) {
+        return blocking()
+                .connectWith()
+                .cleanStart(false)
+                .sessionExpiryInterval(expirySeconds)
+                .send()
+                .isSessionPresent();
+    }
+
+    /** Disconnects; the session lasts as long as its expiry interval. */
+    public void disconnect() {
+        blocking().disconnect();
+    }
+
+    /** Disconnects with a Session Expiry Interval of 0. */
+    public void endSession() {
+        blocking().disconnectWith().sessionExpiryInterval(0).send();
+    }
+
+    public boolean isConnected() {
+        return client.getState().isConnected();
+    }
+
+    /** Why its first connection ended or failed; empty until then. */
+    public Optional<Throwable> disconnectCause() {
+        return Optional.ofNullable(disconnectCause.getNow(null));
+    }
+
+    /** Waits up to a minute for the DISCONNECT that ends its first connection; fails if that ends otherwise. */
+    public Mqtt5Disconnect awaitDisconnect() {
+        Throwable cause = disconnectCause
+                .copy()
+                .orTimeout(DISCONNECT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+        if (cause instanceof Mqtt5DisconnectException e) {
+            return e.getMqttMessage();
+        }
+        throw new AssertionError("Expected a DISCONNECT, but the connection ended with " + cause, cause);
+    }
+
+    /** Subscribes as {@link MqttPackets#subscription} describes. */
+    public Mqtt5SubAck subscribe(String topicFilter, MqttQos qos, String... userProperties) {
+        return blocking().subscribe(MqttPackets.subscription(topicFilter, qos, userProperties));
+    }
+
+    /** Publishes a {@link MqttPackets#message}. */
+    public void publish(String topic, MqttQos qos, String payload, String... userProperties) {
+        blocking().publish(MqttPackets.message(topic, qos, payload, userProperties));
+    }
+
+    /** Subscribes without a neighborhood. */
+    public CompletableFuture<Ack> subscribeAsync(String topicFilter, int qos) {
+        return sendSubscribe(topicFilter, qos);
+    }
+
+    /** Subscribes with a neighborhood, whose descriptor may have several lines. */
+    public CompletableFuture<Ack> subscribeAsync(
+            String topicFilter, int qos, String descriptor, String neighborhoodId) {
+        return sendSubscribe(
+                topicFilter, qos, "neighborhood", descriptor.replace('\n', ' '), "neighborhood-id", neighborhoodId);
+    }
+
+    private CompletableFuture<Ack> sendSubscribe(String topicFilter, int qos, String... userProperties) {
+        return client.subscribe(MqttPackets.subscription(topicFilter, MqttPackets.qos(qos), userProperties))
+                .handle((suback, e) ->
+                        e == null ? Ack.granted(suback.getReasonCodes().get(0).getCode()) : Ack.of(e));
+    }
+
+    /** Unsubscribes from one neighborhood of a topic filter. */
+    public CompletableFuture<Ack> unsubscribeAsync(String topicFilter, String neighborhoodId) {
+        return client.unsubscribeWith()
+                .topicFilter(topicFilter)
+                .userProperties(MqttPackets.userProperties("neighborhood-id", neighborhoodId))
+                .send()
+                .handle((unsuback, e) ->
+                        e == null ? new Ack(unsuback.getReasonCodes().get(0).getCode(), "") : Ack.of(e));
+    }
+
+    /** Publishes with one user property {@code entity} for each of these entities. */
+    public CompletableFuture<Ack> publishAsync(String topic, int qos, String payload, String... entities) {
+        String[] userProperties = Arrays.stream(entities)
+                .flatMap(entity -> Stream.of("entity", entity))
+                .toArray(String[]::new);
+        return publishAsync(MqttPackets.message(topic, MqttPackets.qos(qos), payload, userProperties));
+    }
+
+    /** Completes with {@link Ack#SUCCESS} for any reason code below 0x80, and at QoS 0 when the packet is written. */
+    public CompletableFuture<Ack> publishAsync(Mqtt5Publish publish) {
+        return client.publish(publish)
+                .handle((result, e) ->
+                        e == null ? result.getError().map(Ack::of).orElse(Ack.SUCCESS) : Ack.of(e));
+    }
+
+    /** What it has received, oldest first; a test may take messages out. Stays empty if there is a listener. */
+    public BlockingQueue<Mqtt5Publish> received() {
+        return received;
+    }
+
+    /** The payloads of {@link #received}, as of now. */
+    public List<String> payloads() {
+        return received.stream().map(MqttPackets::payload).toList();
+    }
+
+    /** Disconnects if it is connected. */
+    @Override
+    public void close() {
+        client.disconnect().exceptionally(notConnected -> null).join();
+    }
+
+    /** The options of a client. Not thread-safe. */
+    public static final class Builder {
+
+        private Mqtt5ClientBuilder client;
+        private @Nullable Consumer<Mqtt5Publish> listener;
+        private boolean manualAcknowledgement;
+
+        private Builder(int port, String clientId) {
+            client = Mqtt5Client.builder()
+                    .identifier(clientId)
+                    .serverHost("127.0.0.1")
+                    .serverPort(port);
+        }
+
+        /** Passes each message to this listener instead of recording it. */
+        public Builder listener(Consumer<Mqtt5Publish> onMessage) {
+            listener = onMessage;
+            return this;
+        }
+
+        /** Acknowledges a message only when the test calls {@link Mqtt5Publish#acknowledge}. */
+        public Builder manualAcknowledgement() {
+            manualAcknowledgement = true;
+            return this;
+        }
+
+        /** Sets User Name and Password of the CONNECT; null leaves one out. */
+        public Builder credentials(@Nullable String user, @Nullable String password) {
+            var auth = Mqtt5SimpleAuth.builder();
+            if (password != null) {
+                byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
+                client = client.simpleAuth((user == null ? auth : auth.username(user))
+                        .password(bytes)
+                        .build());
+            } else if (user != null) {
+                client = client.simpleAuth(auth.username(user).build());
+            }
+            return this;
+        }
+
+        /** Reconnects within a second after a lost connection, but not after a takeover; never resubscribes. */
+        public Builder reconnecting() {
+            client = client.automaticReconnect(MqttClientAutoReconnect.builder()
+                            .initialDelay(100, TimeUnit.MILLISECONDS)
+                            .maxDelay(1, TimeUnit.SECONDS)
+                            .build())
+                    .addDisconnectedListener(Builder::limitReconnect);
+            return this;
+        }
+
+        /** Sets any other option, such as TLS or WebSocket. */
+        public Builder configure(UnaryOperator<Mqtt5ClientBuilder> options) {
+            client = options.apply(client);
+            return this;
+        }
+
+        /** A client that is not connected yet. */
+        public MqttTestClient build() {
+            return new MqttTestClient(this);
+        }
+
+        private static void limitReconnect(MqttClientDisconnectedContext context) {
+            if (context.getCause() instanceof Mqtt5DisconnectException e
+                    && e.getMqttMessage().getReasonCode() == Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER) {
+                context.getReconnector().reconnect(false);
+            } else if (context.getReconnector().isReconnect()) {
+                context.getReconnector().resubscribeIfSessionExpired(false);
+            }
+        }
+    }
+}
