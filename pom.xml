@@ -453,8 +453,8 @@
         <it.excluded.tags/>
         <test.jvm.args>-Xmx2g -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200
           -Dhereabouts.resolver.descriptors=10000 -Dhereabouts.schemas.fuzz=1000000
-          -Dhereabouts.failover.long=true -Dhereabouts.growth.partitions=3,12,64
-          -Dhereabouts.books.publications=100000 -Dhereabouts.books.rate=5000 -Dhereabouts.edge.kills=10
+          -Dhereabouts.failover.long=true -Dhereabouts.expansion.partitions=3,12,64
+          -Dhereabouts.accounting.publications=100000 -Dhereabouts.accounting.rate=5000 -Dhereabouts.edge.kills=10
           -Dhereabouts.retained.rounds=420 -Dhereabouts.suback.rounds=1000 -Dhereabouts.world.swaps=100
           -Dhereabouts.ledger.rate=300</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>

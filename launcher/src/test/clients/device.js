@@ -1,5 +1,5 @@
 // A client that does what lines of JSON on standard input tell it, and answers each with a line of JSON; what it receives
-// is a line too. Commands: {"do": "listen" | "publish", "id", "door", "with"} and {"do": "leave"}; see Device.java.
+// is a line too. Commands: {"do": "subscribe" | "publish", "id", "endpoint", "with"} and {"do": "disconnect"}; see Device.java.
 'use strict'
 
 const fs = require('fs')
@@ -8,24 +8,24 @@ const mqtt = require('mqtt')
 
 let listener
 
-const say = what => console.log(JSON.stringify(what))
+const emit = what => console.log(JSON.stringify(what))
 
-const options = (id, door, clientId = id) => ({
-  protocolVersion: 5, clientId, ca: fs.readFileSync(door.certificate), username: id, password: door.token,
+const options = (id, endpoint, clientId = id) => ({
+  protocolVersion: 5, clientId, ca: fs.readFileSync(endpoint.certificate), username: id, password: endpoint.token,
   reconnectPeriod: 0, connectTimeout: 20000
 })
 
-async function listen ({ id, door, with: wish }) {
-  const more = { ...options(id, door), clean: wish.expirySeconds === 0 }
-  if (wish.expirySeconds > 0) {
-    more.properties = { sessionExpiryInterval: wish.expirySeconds }
+async function subscribe ({ id, endpoint, with: session }) {
+  const more = { ...options(id, endpoint), clean: session.expirySeconds === 0 }
+  if (session.expirySeconds > 0) {
+    more.properties = { sessionExpiryInterval: session.expirySeconds }
   }
-  if (wish.will) {
-    const { topic, payload, entity } = wish.will
+  if (session.will) {
+    const { topic, payload, entity } = session.will
     more.will = { topic, payload, qos: 1, retain: false, properties: { userProperties: { entity } } }
   }
-  const client = mqtt.connect(`mqtts://localhost:${door.port}`, more)
-  client.on('message', (_topic, payload, packet) => say({ payload: payload.toString(), retain: packet.retain }))
+  const client = mqtt.connect(`mqtts://localhost:${endpoint.port}`, more)
+  client.on('message', (_topic, payload, packet) => emit({ payload: payload.toString(), retain: packet.retain }))
   const code = await new Promise(resolve => {
     client.once('connect', () => resolve(0))
     client.once('error', error => resolve(error.code))
@@ -36,27 +36,27 @@ async function listen ({ id, door, with: wish }) {
     return { connack: code }
   }
   listener = client
-  await client.subscribeAsync(wish.topicFilter, {
-    qos: 1, properties: { userProperties: { neighborhood: wish.neighborhood } }
+  await client.subscribeAsync(session.topicFilter, {
+    qos: 1, properties: { userProperties: { neighborhood: session.neighborhood } }
   })
   return { connack: 0 }
 }
 
-async function publish ({ id, door, with: { topic, payload, entity, retain } }) {
-  const client = await mqtt.connectAsync(`mqtts://localhost:${door.port}`, options(id, door, id + '-publishes'))
+async function publish ({ id, endpoint, with: { topic, payload, entity, retain } }) {
+  const client = await mqtt.connectAsync(`mqtts://localhost:${endpoint.port}`, options(id, endpoint, id + '-publishes'))
   await client.publishAsync(topic, payload, { qos: 1, retain, properties: { userProperties: { entity } } })
   await client.endAsync()
   return {}
 }
 
-async function leave () {
+async function disconnect () {
   await listener.endAsync()
   return {}
 }
 
-const actions = { listen, publish, leave }
+const actions = { subscribe, publish, disconnect }
 
 readline.createInterface({ input: process.stdin }).on('line', line => {
   const command = JSON.parse(line)
-  actions[command.do](command).then(say, error => say({ error: String(error) }))
+  actions[command.do](command).then(emit, error => emit({ error: String(error) }))
 })

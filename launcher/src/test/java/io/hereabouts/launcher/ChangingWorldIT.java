@@ -47,7 +47,7 @@ class ChangingWorldIT {
     private static final int IN_FLIGHT = 50;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldFollowTheWorldInMemory() throws Exception {
@@ -70,7 +70,7 @@ class ChangingWorldIT {
 
     private void run(Map<String, String> world) throws Exception {
         Map<String, String> more = new HashMap<>(world);
-        more.put("data", folder.toString());
+        more.put("data", directory.toString());
         more.put("kafka.port", "0");
         more.put("mqtt.port", "0");
         StackSettings settings = Settings.load(Optional.empty(), more, Map.of());
@@ -80,7 +80,7 @@ class ChangingWorldIT {
         try (EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), entities);
                 WorldTarget target = WorldTarget.open(settings, stack.wiring())) {
             swap(stack, target, first, second);
-            comeAndGo(stack, target);
+            addMoveAndDelete(stack, target);
         }
     }
 
@@ -91,14 +91,14 @@ class ChangingWorldIT {
      */
     private static void swap(EmbeddedStack stack, WorldTarget target, EntityId first, EntityId second)
             throws Exception {
-        try (Watcher watcher = new Watcher(stack.mqttPort(), "swap")) {
+        try (Subscriber subscriber = new Subscriber(stack.mqttPort(), "swap")) {
             int published = 0;
             for (int swaps = 0; swaps <= SWAPS; swaps++) {
                 // the numbers of the one inside are even, those of the other odd, and the next time the other way round
                 int parity = swaps % 2;
                 int from = published;
-                while (watcher.inside.tailSet(from).stream().noneMatch(number -> number % 2 == parity)) {
-                    watcher.publish(published, published % 2 == 0 ? first : second);
+                while (subscriber.inside.tailSet(from).stream().noneMatch(number -> number % 2 == parity)) {
+                    subscriber.publish(published, published % 2 == 0 ? first : second);
                     published++;
                 }
                 if (swaps < SWAPS) {
@@ -108,8 +108,8 @@ class ChangingWorldIT {
                 }
             }
             int all = published;
-            await().atMost(LONG).until(() -> watcher.received.size() == all);
-            check(watcher.inside, published);
+            await().atMost(LONG).until(() -> subscriber.received.size() == all);
+            check(subscriber.inside, published);
         }
     }
 
@@ -132,51 +132,51 @@ class ChangingWorldIT {
     }
 
     /** An entity is added, moved, deleted; the zone is deleted and comes back. */
-    private static void comeAndGo(EmbeddedStack stack, WorldTarget target) throws Exception {
+    private static void addMoveAndDelete(EmbeddedStack stack, WorldTarget target) throws Exception {
         EntityId id = EntityId.of("sensor/new");
-        try (Watcher watcher = new Watcher(stack.mqttPort(), "come")) {
-            watcher.awaitInside(id, false);
+        try (Subscriber subscriber = new Subscriber(stack.mqttPort(), "come")) {
+            subscriber.awaitInside(id, false);
             target.upsert(inside(id));
             target.finish();
-            watcher.awaitInside(id, true);
-            String before = watcher.awaitStatus("\"state\":\"resolved\",\"entities\":2,");
+            subscriber.awaitInside(id, true);
+            String before = subscriber.awaitStatus("\"state\":\"resolved\",\"entities\":2,");
 
             target.delete(ZONE.id());
             target.finish();
-            watcher.awaitInside(id, false);
-            assertThat(watcher.awaitStatus("\"missing\":[\"zone/1\"]")).contains("\"entities\":0,");
+            subscriber.awaitInside(id, false);
+            assertThat(subscriber.awaitStatus("\"missing\":[\"zone/1\"]")).contains("\"entities\":0,");
             target.upsert(ZONE);
             target.finish();
-            watcher.awaitInside(id, true);
-            assertThat(watcher.awaitStatus("\"state\":\"resolved\",\"entities\":2,"))
+            subscriber.awaitInside(id, true);
+            assertThat(subscriber.awaitStatus("\"state\":\"resolved\",\"entities\":2,"))
                     .isNotEqualTo(before);
 
             target.upsert(outside(id));
             target.finish();
-            watcher.awaitInside(id, false);
+            subscriber.awaitInside(id, false);
             target.upsert(inside(id));
             target.finish();
-            watcher.awaitInside(id, true);
+            subscriber.awaitInside(id, true);
             target.delete(id);
             target.finish();
-            watcher.awaitInside(id, false);
+            subscriber.awaitInside(id, false);
         }
     }
 
     /** Gets each publication to a topic once, plain, and with the neighborhood's id if its entity is in there. */
-    private static final class Watcher implements AutoCloseable {
+    private static final class Subscriber implements AutoCloseable {
         private final String topic;
         private final MqttTestClient client;
-        private final Semaphore room = new Semaphore(IN_FLIGHT);
+        private final Semaphore inFlight = new Semaphore(IN_FLIGHT);
         private final Set<Integer> received = ConcurrentHashMap.newKeySet();
         private final NavigableSet<Integer> inside = new ConcurrentSkipListSet<>();
-        private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
-        /** The last that was said of the neighborhood. */
+        private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+        /** The last status message of the neighborhood. */
         private volatile String status = "";
 
         private int next;
 
-        Watcher(int port, String topic) {
+        Subscriber(int port, String topic) {
             this.topic = topic;
             this.client = MqttTestClient.connected(port, topic, this::add);
             assertThat(client.subscribeAsync(topic, 1).join().refused()).isFalse();
@@ -191,24 +191,27 @@ class ChangingWorldIT {
                 status = payload;
                 return;
             }
-            room.release();
+            inFlight.release();
             int number = Integer.parseInt(payload);
             boolean isIn = MqttPackets.propertyValue(publish, "neighborhood-id") != null;
             if (isIn) {
                 inside.add(number);
             }
             if (!received.add(number)) {
-                wrong.add("repeated: " + number);
+                failures.add("duplicate: " + number);
             }
         }
 
-        /** Waits for room: each publication comes back, and the subscriber must not fall behind ever further. */
+        /**
+         * Waits while too many are in flight: each publication comes back, and the subscriber must not fall ever
+         * further behind.
+         */
         void publish(int number, EntityId entity) throws InterruptedException {
-            room.acquire();
+            inFlight.acquire();
             var unused = client.publishAsync(topic, 1, String.valueOf(number), entity.value())
-                    .thenAccept(answer -> {
-                        if (answer.refused()) {
-                            wrong.add("refused: " + number + " " + answer);
+                    .thenAccept(ack -> {
+                        if (ack.refused()) {
+                            failures.add("refused: " + number + " " + ack);
                         }
                     });
         }
@@ -230,7 +233,7 @@ class ChangingWorldIT {
         @Override
         public void close() {
             client.close();
-            assertThat(wrong).isEmpty();
+            assertThat(failures).isEmpty();
         }
     }
 

@@ -9,7 +9,7 @@ import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
 import io.micrometer.core.instrument.MeterRegistry;
 
-/** The Kafka topics, a resolver of a city and two edges in this process: all that routers meet. */
+/** The Kafka topics, a resolver of a city and two edges in this process: everything but the routers. */
 final class CityEdges implements AutoCloseable {
 
     static final TopicCatalogue TOPICS = CityResolver.TOPICS;

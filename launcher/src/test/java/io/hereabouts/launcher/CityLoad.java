@@ -41,7 +41,7 @@ final class CityLoad implements AutoCloseable {
     private final Random random;
     private final Callable<Map<String, Long>> drops;
     private final List<MqttTestClient> clients = new ArrayList<>();
-    private volatile @Nullable Round current;
+    private volatile @Nullable LoadRun current;
 
     /**
      * Connects and subscribes.
@@ -79,15 +79,15 @@ final class CityLoad implements AutoCloseable {
         }
     }
 
-    /** Begins to publish, with new books. */
-    Round begin(int perSecond) throws Exception {
-        Round round = new Round(this, new Random(random.nextLong()), perSecond, drops);
-        current = round;
-        round.start();
-        return round;
+    /** Starts a run with its own delivery accounting. */
+    LoadRun begin(int perSecond) throws Exception {
+        LoadRun run = new LoadRun(this, new Random(random.nextLong()), perSecond, drops);
+        current = run;
+        run.start();
+        return run;
     }
 
-    /** Those of edges in this process. What Kafka did not take was no copy, and its publisher has no PUBACK. */
+    /** The drops of edges in this process. What Kafka did not accept is left out: its publisher has no PUBACK. */
     static Map<String, Long> drops(MeterRegistry metrics) {
         Map<String, Long> drops = new HashMap<>();
         for (Counter counter : metrics.find("hereabouts.edge.dropped").counters()) {
@@ -101,20 +101,20 @@ final class CityLoad implements AutoCloseable {
 
     private void subscribe(Subscribed s, String descriptor) {
         MqttTestClient client = clients.get(CityClients.number(s.client()));
-        Ack answer = descriptor.isEmpty()
+        Ack ack = descriptor.isEmpty()
                 ? client.subscribeAsync(s.topicFilter(), s.qos()).join()
                 : client.subscribeAsync(s.topicFilter(), s.qos(), descriptor, s.neighborhoodId())
                         .join();
-        assertThat(answer).isEqualTo(Ack.granted(s.qos()));
+        assertThat(ack).isEqualTo(Ack.granted(s.qos()));
     }
 
     private void received(int client, Mqtt5Publish publish) {
-        Round round = current;
-        if (round == null) {
+        LoadRun run = current;
+        if (run == null) {
             throw new IllegalStateException("a publication came before any was published");
         }
         List<String> neighborhoods = MqttPackets.propertyValues(publish, "neighborhood-id");
-        round.delivered(Delivered.of(
+        run.delivered(Delivered.of(
                 MqttPackets.payload(publish),
                 CityClients.name(client),
                 neighborhoods,

@@ -36,11 +36,11 @@ final class DeliveryGaps implements Guarantee {
     public void delivered(Delivered delivery) {
         Integer partition = partitions.get(delivery.publication());
         if (partition != null) {
-            came(partition, System.nanoTime());
+            arrived(partition, System.nanoTime());
         }
     }
 
-    private synchronized void came(int partition, long now) {
+    private synchronized void arrived(int partition, long now) {
         if (last[partition] != 0) {
             longest = Math.max(longest, now - last[partition]);
         }

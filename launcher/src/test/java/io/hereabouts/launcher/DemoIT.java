@@ -21,12 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 class DemoIT {
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void shouldBalanceItsBooks() throws Exception {
+    void shouldAccountForEveryDelivery() throws Exception {
         StackSettings settings = Settings.load(
-                Optional.empty(), Map.of("data", folder.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
+                Optional.empty(), Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
         MeterRegistry metrics = new SimpleMeterRegistry();
         SeededCity city = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
         List<String> lines = new CopyOnWriteArrayList<>();

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An edge that is killed in the middle of deliveries and started again: what its sessions get, all told. */
+/** An edge is killed in the middle of deliveries and restarted: persistent sessions lose nothing. */
 class EdgeKillIT {
 
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
@@ -52,18 +52,18 @@ class EdgeKillIT {
     private static final int KILLS = Integer.getInteger("hereabouts.edge.kills", 1);
     private static final int PER_ROUND = 4 * PER_SECOND;
 
-    /** What was handed over in a commit interval of 1 s, with as much again because the machine may be slow. */
-    private static final int REPEATS_OF_A_KILL = 2 * PER_SECOND;
+    /** What was delivered in a commit interval of 1 s, doubled because the machine may be slow. */
+    private static final int DUPLICATES_PER_KILL = 2 * PER_SECOND;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Started started = new Started();
     private KafkaConnection kafka = KafkaConnection.to("unset:1");
 
     @BeforeEach
     void startStack() throws Exception {
-        EmbeddedKafka broker = started.add(EmbeddedKafka.launch(folder.resolve("kafka"), 0));
+        EmbeddedKafka broker = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
         kafka = KafkaConnection.to(broker.bootstrapServers());
         try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
             admin.create(TOPICS.fixed());
@@ -91,51 +91,51 @@ class EdgeKillIT {
         ChildProcess victim = edge("victim", port);
         victim.awaitReady();
         Session live = new Session(port, "live");
-        Session asleep = new Session(port, "asleep");
-        asleep.client.disconnect();
-        MqttTestClient passing = MqttTestClient.connected(port, "passing");
-        assertThat(passing.subscribeAsync("t", 1).join()).isEqualTo(Ack.granted(1));
+        Session offline = new Session(port, "offline");
+        offline.client.disconnect();
+        MqttTestClient clean = MqttTestClient.connected(port, "clean");
+        assertThat(clean.subscribeAsync("t", 1).join()).isEqualTo(Ack.granted(1));
         MqttTestClient publisher =
                 started.add(MqttTestClient.connected(edge("other", 0).port("mqtt"), "publisher"));
 
         int sent = 0;
         for (int kill = 0; kill < KILLS; kill++) {
-            int dies = random.nextInt(PER_ROUND / 4, 3 * PER_ROUND / 4);
-            List<CompletableFuture<Ack>> answers = new ArrayList<>();
+            int killAt = random.nextInt(PER_ROUND / 4, 3 * PER_ROUND / 4);
+            List<CompletableFuture<Ack>> acks = new ArrayList<>();
             long next = System.nanoTime();
             for (int i = 0; i < PER_ROUND; i++, sent++) {
-                if (i == dies) {
+                if (i == killAt) {
                     victim.kill();
                     victim = edge("victim", port);
                 }
-                answers.add(publisher.publishAsync("t", 1 + sent % 2, String.valueOf(sent), neighbor()));
+                acks.add(publisher.publishAsync("t", 1 + sent % 2, String.valueOf(sent), neighbor()));
                 next += TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
                 LockSupport.parkNanos(next - System.nanoTime());
             }
-            assertThat(answers).allSatisfy(answer -> assertThat(answer.get(60, TimeUnit.SECONDS))
-                    .isEqualTo(Ack.SUCCESS));
+            assertThat(acks)
+                    .allSatisfy(ack -> assertThat(ack.get(60, TimeUnit.SECONDS)).isEqualTo(Ack.SUCCESS));
             victim.awaitReady();
         }
         await().atMost(SOON).untilAsserted(() -> assertThat(
                         CompactedView.of(kafka, TOPICS.subscriptions()).keySet())
                 .as("sessions without Session Expiry end with their edge")
-                .noneMatch(key -> key.contains("passing"))
-                .anyMatch(key -> key.contains("asleep")));
+                .noneMatch(key -> key.contains("clean"))
+                .anyMatch(key -> key.contains("offline")));
         int all = sent;
         await().atMost(SOON).until(() -> live.numbers().size() == all);
-        asleep.connect();
-        await().atMost(SOON).until(() -> asleep.numbers().size() == all);
+        offline.connect();
+        await().atMost(SOON).until(() -> offline.numbers().size() == all);
 
-        for (Session session : List.of(live, asleep)) {
+        for (Session session : List.of(live, offline)) {
             assertThat(session.numbers())
                     .containsExactlyInAnyOrderElementsOf(
                             IntStream.range(0, all).boxed().toList());
             session.assertOrder();
-            int repeats = session.client.received().size() - all;
-            System.out.println("EdgeKillIT: " + session.id + " " + all + " publications, " + repeats + " repeats after "
-                    + KILLS + " kills");
-            assertThat(repeats).isLessThanOrEqualTo(KILLS * REPEATS_OF_A_KILL);
-            session.assertRepeatsAreKnownByTheirId();
+            int duplicates = session.client.received().size() - all;
+            System.out.println("EdgeKillIT: " + session.id + " " + all + " publications, " + duplicates
+                    + " duplicates after " + KILLS + " kills");
+            assertThat(duplicates).isLessThanOrEqualTo(KILLS * DUPLICATES_PER_KILL);
+            session.assertDuplicatesKeepTheirPublicationId();
         }
     }
 
@@ -145,7 +145,7 @@ class EdgeKillIT {
     }
 
     private ChildProcess edge(String id, int port) {
-        return started.add(ComponentMain.edge(kafka, id, port, folder.resolve(id)));
+        return started.add(ComponentMain.edge(kafka, id, port, directory.resolve(id)));
     }
 
     /** A client with a session that outlives its connections, and a subscription from before all kills. */
@@ -167,7 +167,7 @@ class EdgeKillIT {
             assertThat(client.resumeSession(3_600)).isTrue();
         }
 
-        /** Without repeats, in the order of their first coming. */
+        /** Deduplicated, in the order of their first arrival. */
         Set<Integer> numbers() {
             Set<Integer> numbers = new LinkedHashSet<>();
             client.received().forEach(p -> numbers.add(number(p)));
@@ -187,7 +187,7 @@ class EdgeKillIT {
             }
         }
 
-        void assertRepeatsAreKnownByTheirId() {
+        void assertDuplicatesKeepTheirPublicationId() {
             Map<Integer, String> ids = new HashMap<>();
             for (Mqtt5Publish publish : client.received()) {
                 String publicationId = String.valueOf(MqttPackets.propertyValue(publish, "publication-id"));

@@ -14,21 +14,21 @@ import org.junit.jupiter.api.io.TempDir;
 class EmbeddedKafkaIT {
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldKeepItsTopicsOverARestartAndRefuseATakenPort() throws Exception {
         TopicCatalogue topics = TopicCatalogue.withPartitions(2);
         int port;
-        try (EmbeddedKafka kafka = EmbeddedKafka.launch(folder, 0);
+        try (EmbeddedKafka kafka = EmbeddedKafka.launch(directory, 0);
                 TopicAdmin admin = new TopicAdmin(KafkaConnection.to(kafka.bootstrapServers()), topics)) {
             port = kafka.port();
             admin.create(topics.fixed());
-            assertThatThrownBy(() -> EmbeddedKafka.launch(folder.resolve("other"), port))
+            assertThatThrownBy(() -> EmbeddedKafka.launch(directory.resolve("other"), port))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("port " + port + " for Kafka is taken");
         }
-        try (EmbeddedKafka kafka = EmbeddedKafka.launch(folder, port);
+        try (EmbeddedKafka kafka = EmbeddedKafka.launch(directory, port);
                 TopicAdmin admin = new TopicAdmin(KafkaConnection.to(kafka.bootstrapServers()), topics)) {
             assertThat(admin.check(topics.fixed())).isEmpty();
         }

@@ -34,20 +34,20 @@ class ExplanationIT {
     private static final long WRONG_CLOCK = 0;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void shouldHearOfAnEdgeWhenKafkaDoesAndBePatientAsRoutersAre() throws Exception {
-        try (EmbeddedKafka broker = EmbeddedKafka.launch(folder, 0)) {
+    void shouldJudgeALeaseByKafkasTimestampAndTheRoutersTimeout() throws Exception {
+        try (EmbeddedKafka broker = EmbeddedKafka.launch(directory, 0)) {
             KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
-            long heardOf = subscribeAndRenew(kafka);
+            long renewedAt = subscribeAndRenew(kafka);
             RouterConfig router = RouterConfig.builder(kafka, TOPICS)
                     .edgeTimeout(Duration.ofMinutes(2))
                     .build();
 
-            assertThat(lease(router, heardOf + 119_999))
+            assertThat(lease(router, renewedAt + 119_999))
                     .isEqualTo(new Step(true, "edge east was last heard of 119 s ago"));
-            assertThat(lease(router, heardOf + 120_000))
+            assertThat(lease(router, renewedAt + 120_000))
                     .isEqualTo(new Step(false, "edge east was last heard of 120 s ago"));
         }
     }

@@ -26,21 +26,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A Kafka that ends because it cannot write any more, and is started again where there is room. */
+/** A Kafka broker halts because its disk is full, and is restarted with more space. */
 @Tag("chaos")
 class FullDiskIT {
 
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
     private static final Duration SOON = Duration.ofMinutes(1);
-    private static final int KAFKA_AWAY = 0x97;
+    private static final int QUOTA_EXCEEDED = 0x97;
     private static final int LARGE = 200_000;
     private static final int AT_A_TIME = 8;
 
     /** Ten times what fits. */
-    private static final int MOST = 2_000;
+    private static final int MAX_PUBLICATIONS = 2_000;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Started started = new Started();
     private final ProcessHealth health = EmbeddedStack.health();
@@ -53,7 +53,7 @@ class FullDiskIT {
     @Test
     void shouldLoseNothingThatWasAcknowledgedWhenTheDiskIsFull() throws Exception {
         SmallDisk disk = started.add(smallDisk());
-        RestartableKafka kafka = started.add(new RestartableKafka(disk.folder(), 0, disk::wrapper));
+        RestartableKafka kafka = started.add(new RestartableKafka(disk.directory(), 0, disk::wrapper));
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
@@ -64,64 +64,64 @@ class FullDiskIT {
                         "mqtt.port",
                         "0",
                         "data",
-                        folder.resolve("stack").toString()),
+                        directory.resolve("stack").toString()),
                 Map.of());
         EmbeddedStack stack =
                 started.add(EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities(), health));
         int port = stack.mqttPort();
-        Neighbor neighbor = started.add(new Neighbor(port, CITY));
+        VerifyingSubscriber subscriber = started.add(new VerifyingSubscriber(port, CITY));
         MqttTestClient exact =
                 started.add(MqttTestClient.builder(port, "exact").reconnecting().build());
         exact.resumeSession(600);
 
-        List<Ack> failed = fill(neighbor, started.add(MqttTestClient.connected(port, "filler")));
+        List<Ack> failed = fill(subscriber, started.add(MqttTestClient.connected(port, "filler")));
 
         assertThat(kafka.process().awaitExit(SOON)).as("the broker has halted").isEqualTo(1);
-        assertThat(neighbor.acknowledged()).as("acknowledged before").isGreaterThan(AT_A_TIME);
-        assertThat(failed).allSatisfy(answer -> {
-            assertThat(answer.code()).isEqualTo(KAFKA_AWAY);
-            assertThat(answer.reason()).contains("Kafka");
+        assertThat(subscriber.acknowledged()).as("acknowledged before").isGreaterThan(AT_A_TIME);
+        assertThat(failed).allSatisfy(ack -> {
+            assertThat(ack.code()).isEqualTo(QUOTA_EXCEEDED);
+            assertThat(ack.reason()).contains("Kafka");
         });
-        CompletableFuture<Ack> once = neighbor.publish(exact, "exact", 2, 100);
+        CompletableFuture<Ack> once = subscriber.publish(exact, "exact", 2, 100);
         MqttTestClient next = started.add(MqttTestClient.connected(port, "next"));
-        assertThat(neighbor.publish(next, "next").join().code()).isEqualTo(KAFKA_AWAY);
+        assertThat(subscriber.publish(next, "next").join().code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(next.isConnected()).as("refused by a PUBACK").isTrue();
         assertThat(NotReady.reasons(health)).anyMatch(reason -> reason.startsWith("edge: Kafka does not answer"));
         assertThat(once).as("no PUBREC").isNotDone();
 
-        disk.makeRoom();
+        disk.enlarge();
         kafka.restart();
 
         await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
-        assertThat(neighbor.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
+        assertThat(subscriber.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
         assertThat(once.join()).isEqualTo(Ack.SUCCESS);
-        neighbor.verify();
+        subscriber.verify();
         System.out.printf(
                 "full disk, %s: %d acknowledged, %d not%n",
-                disk.getClass().getSimpleName(), neighbor.acknowledged(), failed.size());
+                disk.getClass().getSimpleName(), subscriber.acknowledged(), failed.size());
     }
 
-    /** A file system of its own, or where that takes rights that the test has not, a folder whose files cannot grow. */
+    /** A file system of its own or, without the privilege to mount one, a directory whose files cannot grow. */
     private SmallDisk smallDisk() {
         try {
-            return SmallFileSystem.mount(folder.resolve("disk"));
+            return SmallFileSystem.mount(directory.resolve("disk"));
         } catch (IOException e) {
             System.out.println("NOT RUN: FullDiskIT on a file system of its own: " + e.getMessage());
-            return new LimitedFiles(folder.resolve("kafka"));
+            return new LimitedFiles(directory.resolve("kafka"));
         }
     }
 
     /** Publishes until something is not acknowledged; the answers to what was not. */
-    private static List<Ack> fill(Neighbor neighbor, MqttTestClient filler) {
+    private static List<Ack> fill(VerifyingSubscriber subscriber, MqttTestClient filler) {
         List<Ack> failed = new ArrayList<>();
-        for (int i = 0; i < MOST && failed.isEmpty(); i += AT_A_TIME) {
-            List<CompletableFuture<Ack>> answers = new ArrayList<>();
+        for (int i = 0; i < MAX_PUBLICATIONS && failed.isEmpty(); i += AT_A_TIME) {
+            List<CompletableFuture<Ack>> acks = new ArrayList<>();
             for (int n = 0; n < AT_A_TIME; n++) {
-                answers.add(neighbor.publish(filler, "filler", 1, LARGE));
+                acks.add(subscriber.publish(filler, "filler", 1, LARGE));
             }
-            answers.stream()
+            acks.stream()
                     .map(CompletableFuture::join)
-                    .filter(answer -> answer.code() != 0)
+                    .filter(ack -> ack.code() != 0)
                     .forEach(failed::add);
         }
         assertThat(failed).as("the disk is full").isNotEmpty();

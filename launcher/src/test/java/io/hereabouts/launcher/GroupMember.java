@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A client that shares a subscription, and what it is handed: numbers as payloads, in its order. */
+/** A member of a shared subscription that receives numbers as payloads. */
 final class GroupMember implements AutoCloseable {
 
     private static final SeededCity CITY = TwoEdges.CITY;
@@ -88,8 +88,8 @@ final class GroupMember implements AutoCloseable {
         return missing;
     }
 
-    /** The numbers that came more than once. */
-    static Set<Integer> repeated(String neighborhoodId, Collection<GroupMember> members) {
+    /** The numbers that arrived more than once. */
+    static Set<Integer> duplicates(String neighborhoodId, Collection<GroupMember> members) {
         return counts(neighborhoodId, members).entrySet().stream()
                 .filter(count -> count.getValue() > 1)
                 .map(Map.Entry::getKey)

@@ -28,7 +28,7 @@ public final class KafkaPublications implements AutoCloseable {
 
     /** At QoS 1. Completes with whether Kafka has acknowledged it. */
     public CompletableFuture<Boolean> publish(String publisher, String mqttTopic, String payload, String entity) {
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        CompletableFuture<Boolean> ack = new CompletableFuture<>();
         byte[] value = Framing.encode(Publication.newBuilder()
                 .setTopic(mqttTopic)
                 .setPublicationId(payload)
@@ -42,8 +42,8 @@ public final class KafkaPublications implements AutoCloseable {
                 .build());
         var unused = producer.send(
                 new ProducerRecord<>(topic, entity.getBytes(StandardCharsets.UTF_8), value),
-                (metadata, failure) -> answer.complete(failure == null));
-        return answer;
+                (metadata, failure) -> ack.complete(failure == null));
+        return ack;
     }
 
     @Override

@@ -35,7 +35,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Edges as processes that die, stand still or have an id that another has, and what becomes of what they asked for. */
+/**
+ * Edges as child processes that are killed, paused or started with an id in use, and what becomes of their interests.
+ */
 @Tag("chaos")
 class LostEdgeIT {
 
@@ -43,11 +45,11 @@ class LostEdgeIT {
     private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(3);
     private static final Duration SOON = Duration.ofMinutes(1);
 
-    /** Shorter than the heartbeat: who lives stays because he answers. */
+    /** Shorter than the heartbeat: a live edge stays because it answers the probe. */
     private static final Duration EXPIRY = Duration.ofSeconds(3);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Started started = new Started();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -55,7 +57,7 @@ class LostEdgeIT {
 
     @BeforeEach
     void startStack() throws Exception {
-        EmbeddedKafka broker = started.add(EmbeddedKafka.launch(folder.resolve("kafka"), 0));
+        EmbeddedKafka broker = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
         kafka = KafkaConnection.to(broker.bootstrapServers());
         try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
             admin.create(TOPICS.fixed());
@@ -81,26 +83,26 @@ class LostEdgeIT {
         startResolver(EXPIRY);
         ChildProcess stays = start("stays");
         ChildProcess gone = start("gone");
-        ChildProcess sleeper = start("sleeper");
+        ChildProcess paused = start("paused");
         Subscriber there = subscriber(stays);
         subscriber(gone);
-        subscriber(sleeper);
+        subscriber(paused);
         assertThat(keys(TOPICS.interests())).hasSize(3);
 
         gone.kill();
-        sleeper.pause();
+        paused.pause();
         assertThat(start("stays").awaitFailure())
-                .as("who lives keeps its id")
+                .as("a live edge keeps its id")
                 .contains("edge 'stays' runs already on host " + host() + "; give each edge an edge.id of its own");
 
         await().atMost(SOON).until(() -> edges("removed") == 2);
         assertThat(keys(TOPICS.interests())).singleElement(STRING).endsWith("|stays");
-        assertThat(keys(TOPICS.filters())).noneMatch(key -> key.endsWith("|gone") || key.endsWith("|sleeper"));
+        assertThat(keys(TOPICS.filters())).noneMatch(key -> key.endsWith("|gone") || key.endsWith("|paused"));
         assertThat(keys(TOPICS.subscriptions())).singleElement(STRING).startsWith("stays\0");
         assertThat(keys(TOPICS.edges())).containsExactly("stays");
         try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
             assertThat(admin.partitionsOf(TOPICS.deliveries(EdgeId.of("gone")))).isEmpty();
-            assertThat(admin.partitionsOf(TOPICS.deliveries(EdgeId.of("sleeper"))))
+            assertThat(admin.partitionsOf(TOPICS.deliveries(EdgeId.of("paused"))))
                     .isEmpty();
         }
         assertThat(edges("answered"))
@@ -109,16 +111,16 @@ class LostEdgeIT {
         there.assertGets("after the removal");
 
         ChildProcess again = start("gone");
-        sleeper.resume();
-        assertThat(sleeper.awaitFailure())
-                .isEqualTo("edge 'sleeper' has lost its lease: it was taken for gone: nothing was heard of it for"
+        paused.resume();
+        assertThat(paused.awaitFailure())
+                .isEqualTo("edge 'paused' has lost its lease: it was taken for gone: nothing was heard of it for"
                         + " edge.expiry, nor when it was asked");
         subscriber(again).assertGets("after the return");
-        assertThat(keys(TOPICS.interests())).hasSize(2).noneMatch(key -> key.endsWith("|sleeper"));
+        assertThat(keys(TOPICS.interests())).hasSize(2).noneMatch(key -> key.endsWith("|paused"));
     }
 
     @Test
-    void shouldLetAnotherProcessHaveTheIdOfOneThatStandsStill() throws Exception {
+    void shouldLetAnotherProcessTakeTheIdOfAPausedEdge() throws Exception {
         startResolver(ResolverConfig.withDefaults(kafka, TOPICS).edgeExpiry());
         ChildProcess first = start("same");
         subscriber(first).assertGets("by the first");
@@ -141,7 +143,7 @@ class LostEdgeIT {
     }
 
     private ChildProcess start(String id, String data) {
-        return started.add(ComponentMain.edge(kafka, id, 0, folder.resolve(data)));
+        return started.add(ComponentMain.edge(kafka, id, 0, directory.resolve(data)));
     }
 
     private double edges(String outcome) {

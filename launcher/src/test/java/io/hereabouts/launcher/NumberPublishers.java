@@ -29,8 +29,8 @@ final class NumberPublishers {
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicIntegerArray sent = new AtomicIntegerArray(SENSORS);
     private final AtomicInteger subscribers = new AtomicInteger();
-    private final AtomicBoolean enough = new AtomicBoolean();
-    private final List<String> wrong = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean stopped = new AtomicBoolean();
+    private final List<String> failures = new CopyOnWriteArrayList<>();
 
     private NumberPublishers(ZoneEdges edges, String topic) {
         this.edges = edges;
@@ -60,24 +60,24 @@ final class NumberPublishers {
 
     /** Returns when all is acknowledged; for each sensor the last number. */
     int[] finish() throws InterruptedException {
-        enough.set(true);
+        stopped.set(true);
         for (Thread thread : threads) {
             thread.join();
         }
-        assertThat(wrong).isEmpty();
+        assertThat(failures).isEmpty();
         return IntStream.of(next()).map(next -> next - 1).toArray();
     }
 
     private void publish(int sensor) {
-        Semaphore room = new Semaphore(IN_FLIGHT);
+        Semaphore inFlight = new Semaphore(IN_FLIGHT);
         try (RetainedClient publisher = sensor % 2 == 0 ? edges.east() : edges.west()) {
-            for (int number = 0; !enough.get(); number++) {
-                room.acquire();
+            for (int number = 0; !stopped.get(); number++) {
+                inFlight.acquire();
                 if (sensor >= SENSORS / 2) {
                     int turn = number;
                     await().atMost(LONG)
                             .pollInterval(Duration.ofMillis(5))
-                            .until(() -> enough.get() || subscribers.get() >= turn);
+                            .until(() -> stopped.get() || subscribers.get() >= turn);
                 }
                 sent.incrementAndGet(sensor);
                 var unused = publisher
@@ -86,14 +86,14 @@ final class NumberPublishers {
                                 .build())
                         .whenComplete((ok, failure) -> {
                             if (failure != null) {
-                                wrong.add(failure.toString());
+                                failures.add(failure.toString());
                             }
-                            room.release();
+                            inFlight.release();
                         });
             }
-            room.acquire(IN_FLIGHT);
+            inFlight.acquire(IN_FLIGHT);
         } catch (InterruptedException e) {
-            wrong.add(e.toString());
+            failures.add(e.toString());
         }
     }
 }

@@ -28,18 +28,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What probes and Prometheus see of real processes, while all is well and while Kafka is away. */
+/** What health probes and Prometheus see of real processes, in normal operation and while Kafka is down. */
 class OperationsIT {
 
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
     private static final Duration SOON = Duration.ofMinutes(2);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void shouldShowDeliveriesAndTurnRedWhileKafkaIsAway() throws Exception {
-        EmbeddedKafka kafka = EmbeddedKafka.launch(folder.resolve("kafka"), 0);
+    void shouldExposeMetricsAndBeNotReadyWhileKafkaIsDown() throws Exception {
+        EmbeddedKafka kafka = EmbeddedKafka.launch(directory.resolve("kafka"), 0);
         StackSettings settings = settings(Map.of(
                 "kafka.bootstrap-servers", kafka.bootstrapServers(), "edge.publish-timeout", "3s", "http.port", "0"));
         ProcessHealth health = EmbeddedStack.health();
@@ -93,7 +93,7 @@ class OperationsIT {
                 assertThat(http.status("/health/ready")).isEqualTo(503);
                 assertThat(http.status("/health/live")).isEqualTo(200);
 
-                kafka = EmbeddedKafka.launch(folder.resolve("kafka"), kafka.port());
+                kafka = EmbeddedKafka.launch(directory.resolve("kafka"), kafka.port());
                 await().atMost(SOON).until(() -> http.status("/health/ready") == 200);
             }
         } finally {
@@ -131,7 +131,7 @@ class OperationsIT {
                             .contains("Kafka at 127.0.0.1:" + kafkaPort + " does not answer"));
             assertThat(http.status("/health/live")).isEqualTo(200);
 
-            try (EmbeddedKafka started = EmbeddedKafka.launch(folder.resolve("kafka"), kafkaPort)) {
+            try (EmbeddedKafka started = EmbeddedKafka.launch(directory.resolve("kafka"), kafkaPort)) {
                 await().atMost(SOON).untilAsserted(() -> assertThat(
                                 http.get("/health/ready").body())
                         .contains("hereabouts.publications", "run 'hereabouts topics init'"));
@@ -152,7 +152,7 @@ class OperationsIT {
     }
 
     @Test
-    void shouldGiveUpWhenKafkaDoesNotComeOrThePortIsTaken() throws Exception {
+    void shouldFailToStartWhenKafkaIsDownOrThePortIsInUse() throws Exception {
         StackSettings settings = settings(
                 Map.of("kafka.bootstrap-servers", "127.0.0.1:1", "kafka.start-timeout", "1s", "http.port", "0"));
         List<String> waits = new CopyOnWriteArrayList<>();
@@ -172,7 +172,7 @@ class OperationsIT {
 
     private StackSettings settings(Map<String, String> more) throws Exception {
         Map<String, String> all = new HashMap<>(more);
-        all.put("data", folder.toString());
+        all.put("data", directory.toString());
         all.put("mqtt.port", "0");
         return Settings.load(Optional.empty(), all, Map.of());
     }

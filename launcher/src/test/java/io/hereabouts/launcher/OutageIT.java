@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients are told while PostGIS or Kafka is away, and that it works again afterwards without a human. */
+/** The reason codes that clients get while PostGIS or Kafka is down, and the automatic recovery afterwards. */
 @Tag("chaos")
 class OutageIT {
 
@@ -37,12 +37,12 @@ class OutageIT {
             "zone/" + (Integer.parseInt(CITY.centralZone().substring("zone/".length())) + 1);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<String> received = new CopyOnWriteArrayList<>();
 
     @Test
-    void shouldRefuseNewNeighborhoodsWhilePostgisIsAway() throws Exception {
+    void shouldRefuseNewNeighborhoodsWhilePostgisIsDown() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         try (FaultProxy proxy = FaultProxy.to(database.host(), database.port())) {
             StackSettings settings = settings(Map.of(
@@ -64,11 +64,11 @@ class OutageIT {
                         stack.wiring().kafka(), stack.wiring().topics().filters());
 
                 proxy.cut();
-                Ack answer = client.subscribeAsync("t/#", 1, CITY.twoStageDescriptor(), "two")
+                Ack ack = client.subscribeAsync("t/#", 1, CITY.twoStageDescriptor(), "two")
                         .join();
 
-                assertThat(answer.code()).isEqualTo(0x97);
-                assertThat(answer.reason()).isNotBlank();
+                assertThat(ack.code()).isEqualTo(0x97);
+                assertThat(ack.reason()).isNotBlank();
                 assertThat(client.isConnected()).isTrue();
                 assertThat(client.publishAsync("t/1", 1, "meanwhile", NEIGHBOR)
                                 .join()
@@ -90,8 +90,8 @@ class OutageIT {
     }
 
     @Test
-    void shouldNeverAcknowledgeWhatKafkaDoesNotHaveAndGoOnAfterwards() throws Exception {
-        EmbeddedKafka kafka = EmbeddedKafka.launch(folder.resolve("kafka"), 0);
+    void shouldNeverAcknowledgeWhatKafkaDoesNotHaveAndRecover() throws Exception {
+        EmbeddedKafka kafka = EmbeddedKafka.launch(directory.resolve("kafka"), 0);
         StackSettings settings =
                 settings(Map.of("kafka.bootstrap-servers", kafka.bootstrapServers(), "edge.publish-timeout", "3s"));
         try (EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities());
@@ -112,11 +112,10 @@ class OutageIT {
             assertThat(once).as("no PUBREC").isNotDone();
             for (int i = 0; i < 5; i++) {
                 try (MqttTestClient publisher = MqttTestClient.connected(stack.mqttPort(), "publisher-" + i)) {
-                    Ack answer =
-                            publisher.publishAsync("t", 1, "away", NEIGHBOR).join();
-                    assertThat(answer.refused()).as("%s", answer).isTrue();
-                    assertThat(answer.code()).isEqualTo(0x97);
-                    assertThat(answer.reason()).isNotBlank();
+                    Ack ack = publisher.publishAsync("t", 1, "away", NEIGHBOR).join();
+                    assertThat(ack.refused()).as("%s", ack).isTrue();
+                    assertThat(ack.code()).isEqualTo(0x97);
+                    assertThat(ack.reason()).isNotBlank();
                 }
             }
 
@@ -125,7 +124,7 @@ class OutageIT {
             CompletableFuture<Ack> onceLate = late.publishAsync("t", 2, "once, late", NEIGHBOR);
             await().atMost(Duration.ofSeconds(20)).until(() -> late.async().getState() == MqttClientState.DISCONNECTED);
 
-            kafka = EmbeddedKafka.launch(folder.resolve("kafka"), kafka.port());
+            kafka = EmbeddedKafka.launch(directory.resolve("kafka"), kafka.port());
             await().atMost(Duration.ofMinutes(2)).until(() -> {
                 try (MqttTestClient publisher = MqttTestClient.connected(stack.mqttPort(), "publisher")) {
                     return publisher
@@ -169,7 +168,7 @@ class OutageIT {
 
     private StackSettings settings(Map<String, String> more) throws Exception {
         Map<String, String> all = new HashMap<>(more);
-        all.put("data", folder.toString());
+        all.put("data", directory.toString());
         all.put("mqtt.port", "0");
         return Settings.load(Optional.empty(), all, Map.of());
     }

@@ -3,18 +3,18 @@ package io.hereabouts.launcher;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.concurrent.CompletableFuture;
 
-/** Somebody who publishes about entities, always at the same QoS. Thread-safe. */
+/** Publishes about entities, always at the same QoS. Thread-safe. */
 interface Publisher extends AutoCloseable {
 
     int qos();
 
-    /** Completes with true when he was told that it was taken, with false when he cannot know. */
+    /** Completes with true when it is acknowledged, with false when it is in doubt. */
     CompletableFuture<Boolean> publish(String topic, String payload, String entity);
 
     @Override
     void close();
 
-    /** An MQTT client that comes back after a DISCONNECT. */
+    /** An MQTT client that reconnects after a DISCONNECT. */
     static Publisher mqtt(int port, String name, int qos) {
         MqttTestClient client =
                 MqttTestClient.builder(port, name).reconnecting().build().connect();
@@ -26,7 +26,7 @@ interface Publisher extends AutoCloseable {
 
             @Override
             public CompletableFuture<Boolean> publish(String topic, String payload, String entity) {
-                return client.publishAsync(topic, qos, payload, entity).thenApply(answer -> answer.code() == 0);
+                return client.publishAsync(topic, qos, payload, entity).thenApply(ack -> ack.code() == 0);
             }
 
             @Override
@@ -36,8 +36,8 @@ interface Publisher extends AutoCloseable {
         };
     }
 
-    /** One of several who share a way straight to Kafka, at QoS 1; any of them closes it for all. */
-    static Publisher straight(KafkaPublications kafka, String name) {
+    /** One of several that share a Kafka producer, at QoS 1; any of them closes it for all. */
+    static Publisher direct(KafkaPublications kafka, String name) {
         return new Publisher() {
             @Override
             public int qos() {

@@ -62,7 +62,7 @@ class RealCityIT {
     private static final int FIRST_DAY = 25;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldDeliverEachRowOfANeighborhoodsDetectorsOnce() throws Exception {
@@ -79,7 +79,7 @@ class RealCityIT {
         assertThat(y).hasSizeGreaterThan(80);
 
         StackSettings settings = Settings.load(
-                Optional.empty(), Map.of("data", folder.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
+                Optional.empty(), Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
         MeterRegistry metrics = new SimpleMeterRegistry();
         try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, world)) {
             Received atX = new Received();

@@ -61,7 +61,7 @@ class RealClientsIT {
     private static final Pattern PROPERTY = Pattern.compile("(entity|neighborhood-id):(\\S+)");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private EmbeddedStack stack;
 
@@ -78,7 +78,7 @@ class RealClientsIT {
     }
 
     /** What a subscriber printed: whose message it is, and for which neighborhood it came. */
-    private record Got(String client, String payload, String entity, String neighborhoodId) {}
+    private record Received(String client, String payload, String entity, String neighborhoodId) {}
 
     @Test
     void shouldServeTheDemoToMosquitto() throws Exception {
@@ -99,7 +99,7 @@ class RealClientsIT {
             for (Published reading : readings) {
                 assertThat(mosquittoPub(reading).waitFor()).isZero();
             }
-            List<Got> got = new ArrayList<>();
+            List<Received> got = new ArrayList<>();
             int next = 0;
             for (Map.Entry<String, Process> subscriber : subscribers.entrySet()) {
                 outputs.get(next++)
@@ -119,7 +119,7 @@ class RealClientsIT {
     void shouldServeTheDemoToMqttJs() throws Exception {
         Map<Subscribed, String> subscriptions = demo("js");
         List<Published> readings = readings("js");
-        List<Got> expected = expected(subscriptions, readings);
+        List<Received> expected = expected(subscriptions, readings);
         List<Map<String, String>> asked = new ArrayList<>();
         subscriptions.forEach((s, descriptor) -> asked.add(
                 s.descriptor() == null
@@ -148,7 +148,7 @@ class RealClientsIT {
     }
 
     @Test
-    void shouldKeepWhatComesForAMosquittoThatSleeps() throws Exception {
+    void shouldQueueForAnOfflineSessionOfMosquitto() throws Exception {
         String inside = new Oracle(CITY.entities(), List.of())
                 .resolve(parse(CITY.oneStageDescriptor()))
                 .first();
@@ -161,7 +161,7 @@ class RealClientsIT {
                 "-p",
                 String.valueOf(stack.mqttPort()),
                 "-i",
-                "sleeper",
+                "offline",
                 "-c",
                 "-x",
                 "600",
@@ -199,17 +199,17 @@ class RealClientsIT {
                     .isEmpty();
         }
 
-        List<Got> got = run(subscribe, "-C", "3").stream()
+        List<Received> got = run(subscribe, "-C", "3").stream()
                 .map(PRINTED::matcher)
                 .filter(Matcher::matches)
-                .map(line -> printed("sleeper", line))
+                .map(line -> printed("offline", line))
                 .toList();
 
         assertThat(got)
                 .containsExactly(
-                        new Got("sleeper", "1", inside, "near"),
-                        new Got("sleeper", "2", inside, "near"),
-                        new Got("sleeper", "3", inside, "near"));
+                        new Received("offline", "1", inside, "near"),
+                        new Received("offline", "2", inside, "near"),
+                        new Received("offline", "3", inside, "near"));
     }
 
     /** What the command printed; it must succeed. */
@@ -240,7 +240,7 @@ class RealClientsIT {
     @ParameterizedTest
     @MethodSource("examples")
     void shouldRunTheExamplesOfTheDocumentation(String file, List<String> run) throws Exception {
-        Path descriptor = Files.writeString(folder.resolve("near.json"), CITY.twoStageDescriptor());
+        Path descriptor = Files.writeString(directory.resolve("near.json"), CITY.twoStageDescriptor());
         String inside = new Oracle(CITY.entities(), List.of())
                 .resolve(parse(CITY.twoStageDescriptor()))
                 .first();
@@ -293,12 +293,12 @@ class RealClientsIT {
                 .toList();
     }
 
-    private static List<Got> expected(Map<Subscribed, String> subscriptions, List<Published> readings) {
+    private static List<Received> expected(Map<Subscribed, String> subscriptions, List<Published> readings) {
         Oracle oracle = new Oracle(CITY.entities(), subscriptions.keySet());
-        List<Got> expected = new ArrayList<>();
+        List<Received> expected = new ArrayList<>();
         for (Published reading : readings) {
             for (Expected copy : oracle.expect(reading)) {
-                expected.add(new Got(
+                expected.add(new Received(
                         copy.client(),
                         reading.id(),
                         String.valueOf(reading.entity()),
@@ -337,21 +337,21 @@ class RealClientsIT {
         return start(Map.of(), command.toArray(String[]::new));
     }
 
-    private static Got printed(String client, Matcher line) {
+    private static Received printed(String client, Matcher line) {
         Map<String, String> properties = new TreeMap<>();
         PROPERTY.matcher(line.group(3)).results().forEach(p -> properties.put(p.group(1), p.group(2)));
-        return new Got(
+        return new Received(
                 client,
                 line.group(2),
                 properties.getOrDefault("entity", ""),
                 properties.getOrDefault("neighborhood-id", ""));
     }
 
-    private static Got parsed(String line) {
+    private static Received parsed(String line) {
         try {
             JsonNode got = JSON.readTree(line);
             JsonNode properties = got.path("userProperties");
-            return new Got(
+            return new Received(
                     got.path("client").asText(),
                     got.path("payload").asText(),
                     properties.path("entity").asText(),

@@ -36,11 +36,11 @@ class RefusalIT {
     private MqttTestClient client;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
+    void start(@TempDir Path directory) throws Exception {
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
-                        "data", folder.toString(),
+                        "data", directory.toString(),
                         "kafka.port", "0",
                         "mqtt.port", "0",
                         "edge.strict-entities", "true"),
@@ -104,11 +104,10 @@ class RefusalIT {
     void shouldRefuseADescriptor(String name, String descriptor, String reason) {
         Map<String, Map<String, Integer>> before = dump();
 
-        Ack answer =
-                client.subscribeAsync("refused/#", 1, descriptor, "refused").join();
+        Ack ack = client.subscribeAsync("refused/#", 1, descriptor, "refused").join();
 
-        assertThat(answer.code()).isEqualTo(0x83);
-        assertThat(answer.reason()).contains(reason);
+        assertThat(ack.code()).isEqualTo(0x83);
+        assertThat(ack.reason()).contains(reason);
         assertThat(client.isConnected()).isTrue();
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(dump()).isEqualTo(before));

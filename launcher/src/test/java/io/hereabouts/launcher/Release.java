@@ -45,15 +45,15 @@ final class Release {
     /** Not at the end: the payload is the last field. */
     private static final String NEW_FIELD = "{\"name\": \"site\", \"type\": \"string\", \"default\": \"here\"},\n    ";
 
-    private final Path folder;
+    private final Path directory;
 
-    private Release(Path folder) {
-        this.folder = folder;
+    private Release(Path directory) {
+        this.directory = directory;
     }
 
     /** Reads the new schema and writes the old one. */
-    static Release before(Path folder) throws IOException {
-        Release release = new Release(Files.createDirectories(folder));
+    static Release before(Path directory) throws IOException {
+        Release release = new Release(Files.createDirectories(directory));
         release.resource("next/" + NEW_ID + "-publication.avsc", withNewField());
         String ids = replace(
                 ids(),
@@ -64,8 +64,8 @@ final class Release {
     }
 
     /** Reads the old schema and writes the new one. */
-    static Release after(Path folder) throws IOException {
-        Release release = new Release(Files.createDirectories(folder));
+    static Release after(Path directory) throws IOException {
+        Release release = new Release(Files.createDirectories(directory));
         List<Path> sources = new ArrayList<>(release.records());
         String maker = replace(
                 Files.readString(MAKER),
@@ -77,8 +77,8 @@ final class Release {
     }
 
     /** As {@link #after}, and some of the classes have stayed those of this release. */
-    static Release halfInstalled(Path folder) throws IOException {
-        Release release = new Release(Files.createDirectories(folder));
+    static Release halfInstalled(Path directory) throws IOException {
+        Release release = new Release(Files.createDirectories(directory));
         release.compile(release.records());
         return release;
     }
@@ -94,7 +94,7 @@ final class Release {
 
     /** To start its processes with. */
     String classPath() {
-        return folder + File.pathSeparator + System.getProperty("java.class.path");
+        return directory + File.pathSeparator + System.getProperty("java.class.path");
     }
 
     private static String ids() throws IOException {
@@ -115,13 +115,13 @@ final class Release {
     }
 
     private void resource(String name, String text) throws IOException {
-        Path file = folder.resolve(IDS).resolve(name);
+        Path file = directory.resolve(IDS).resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
     }
 
     private Path source(String name, String text) throws IOException {
-        return Files.writeString(folder.resolve(name), text);
+        return Files.writeString(directory.resolve(name), text);
     }
 
     /** As the build makes them, see the settings of avro-maven-plugin. */
@@ -130,7 +130,7 @@ final class Release {
         compiler.setStringType(StringType.String);
         compiler.setFieldVisibility(FieldVisibility.PRIVATE);
         compiler.setCreateSetters(false);
-        Path sources = Files.createDirectories(folder.resolve("sources"));
+        Path sources = Files.createDirectories(directory.resolve("sources"));
         compiler.compileToDestination(null, sources.toFile());
         try (Stream<Path> files = Files.walk(sources)) {
             return files.filter(file -> file.toString().endsWith(".java")).toList();
@@ -140,7 +140,7 @@ final class Release {
     private void compile(List<Path> sources) {
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
         List<String> arguments = new ArrayList<>(List.of(
-                "-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"), "-d", folder.toString()));
+                "-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"), "-d", directory.toString()));
         sources.forEach(source -> arguments.add(source.toString()));
         assertThat(javac.run(null, null, null, arguments.toArray(String[]::new)))
                 .isZero();

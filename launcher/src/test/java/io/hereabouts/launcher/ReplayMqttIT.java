@@ -56,17 +56,17 @@ class ReplayMqttIT {
             {"entity": "{id}", "topic": "{topic}", "time": {"columns": ["at"], "format": "epoch-millis"},
              "payload": {"template": "{id} {at}"}}""";
 
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
     private EmbeddedStack stack;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
-        folder = temporary;
+        directory = temporary;
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
                         "data",
-                        folder.resolve("data").toString(),
+                        directory.resolve("data").toString(),
                         "kafka.port",
                         "0",
                         "mqtt.port",
@@ -115,13 +115,13 @@ class ReplayMqttIT {
     }
 
     @Test
-    void shouldSendAgainInOrderWhatALostConnectionLeftUnacknowledged() throws Exception {
+    void shouldResendInOrderWhatALostConnectionLeftUnacknowledged() throws Exception {
         Received received = new Received();
         try (MqttTestClient subscriber = MqttTestClient.connected(stack.mqttPort(), "subscriber", received::add);
                 FaultProxy proxy = FaultProxy.to("127.0.0.1", stack.mqttPort());
                 MqttPublicationSink sink = MqttPublicationSink.open(edge(proxy.port()), 200, Duration.ofSeconds(60))) {
             assertThat(subscriber.subscribeAsync("cut", 1).join().refused()).isFalse();
-            ReplayReport report = replay(rows("cut", 6_000), new Cutting(sink, proxy, 2_000, true));
+            ReplayReport report = replay(rows("cut", 6_000), new DisconnectingSink(sink, proxy, 2_000, true));
 
             assertThat(report.sent()).isEqualTo(6_000);
             assertThat(report.acknowledged()).isEqualTo(6_000);
@@ -131,12 +131,12 @@ class ReplayMqttIT {
     }
 
     @Test
-    void shouldFailWithCountsWhenTheEdgeStaysAway() throws Exception {
+    void shouldFailWithCountsWhenTheEdgeStaysDown() throws Exception {
         try (FaultProxy proxy = FaultProxy.to("127.0.0.1", stack.mqttPort());
                 MqttPublicationSink sink = MqttPublicationSink.open(edge(proxy.port()), 10, Duration.ofSeconds(2))) {
             ReplayFailedException e = catchThrowableOfType(
                     ReplayFailedException.class,
-                    () -> replay(rows("away", 3_000), new Cutting(sink, proxy, 500, false)));
+                    () -> replay(rows("away", 3_000), new DisconnectingSink(sink, proxy, 500, false)));
             assertThat(e).hasMessageContaining("127.0.0.1:" + proxy.port() + " has not acknowledged anything for 2 s");
             assertThat(e.report().acknowledged()).isBetween(1L, 500L);
             assertThat(e.report().sent())
@@ -150,7 +150,7 @@ class ReplayMqttIT {
     @Test
     void shouldFailAtOnceWhenTheEdgeDisconnectsForWhatWouldComeAgain() throws Exception {
         Mapping mapping = Mapping.parse(MAPPING.replace("{id} {at}", "{at}" + "y".repeat(1_100_000)));
-        Path file = Files.writeString(folder.resolve("large.csv"), "id,topic,at\ndetector/1,large,1\n");
+        Path file = Files.writeString(directory.resolve("large.csv"), "id,topic,at\ndetector/1,large,1\n");
         try (MqttPublicationSink sink = MqttPublicationSink.open(edge(stack.mqttPort()), Mqtt5Client.builder())) {
             ReplayFailedException e = catchThrowableOfType(
                     ReplayFailedException.class,
@@ -165,7 +165,7 @@ class ReplayMqttIT {
     }
 
     private ReplayReport replay(StringBuilder csv, PublicationSink sink) throws Exception {
-        Path file = Files.writeString(folder.resolve("rows.csv"), "id,topic,at\n" + csv);
+        Path file = Files.writeString(directory.resolve("rows.csv"), "id,topic,at\n" + csv);
         return Replay.run(
                 ReplayConfig.of(List.of(file), Mapping.parse(MAPPING)),
                 sink,
@@ -201,25 +201,25 @@ class ReplayMqttIT {
     }
 
     /** Cuts the connection before a certain publication is sent. */
-    private static final class Cutting implements PublicationSink {
+    private static final class DisconnectingSink implements PublicationSink {
         private final PublicationSink sink;
         private final FaultProxy proxy;
         private final int before;
-        private final boolean mends;
+        private final boolean restores;
         private int sent;
 
-        Cutting(PublicationSink sink, FaultProxy proxy, int before, boolean mends) {
+        DisconnectingSink(PublicationSink sink, FaultProxy proxy, int before, boolean restores) {
             this.sink = sink;
             this.proxy = proxy;
             this.before = before;
-            this.mends = mends;
+            this.restores = restores;
         }
 
         @Override
         public void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
             if (++sent == before) {
                 proxy.cut();
-                if (mends) {
+                if (restores) {
                     proxy.restore();
                 }
             }
@@ -240,7 +240,7 @@ class ReplayMqttIT {
         public void close() {}
     }
 
-    /** What a subscriber got, repeats left out: QoS 1 allows them. */
+    /** What a subscriber got, duplicates left out: QoS 1 allows them. */
     private static final class Received {
         private final List<String> payloads = new CopyOnWriteArrayList<>();
 

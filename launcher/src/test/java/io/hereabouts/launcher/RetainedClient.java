@@ -33,26 +33,26 @@ final class RetainedClient implements AutoCloseable {
         return client.received();
     }
 
-    /** What a subscription may ask for. */
-    record Wish(int qos, int retainHandling, boolean retainAsPublished, @Nullable String descriptor) {
-        static Wish of(int qos, @Nullable String descriptor) {
-            return new Wish(qos, 0, false, descriptor);
+    /** Subscription options and neighborhood. */
+    record Options(int qos, int retainHandling, boolean retainAsPublished, @Nullable String descriptor) {
+        static Options of(int qos, @Nullable String descriptor) {
+            return new Options(qos, 0, false, descriptor);
         }
     }
 
     /** Returns when the SUBACK is there. */
-    RetainedClient subscribe(String filter, Wish wish) {
-        Mqtt5UserProperties properties = wish.descriptor() == null
+    RetainedClient subscribe(String filter, Options options) {
+        Mqtt5UserProperties properties = options.descriptor() == null
                 ? MqttPackets.userProperties()
-                : MqttPackets.userProperties("neighborhood", wish.descriptor(), "neighborhood-id", "here");
+                : MqttPackets.userProperties("neighborhood", options.descriptor(), "neighborhood-id", "here");
         client.async()
                 .subscribe(Mqtt5Subscribe.builder()
                         .addSubscription(Mqtt5Subscription.builder()
                                 .topicFilter(filter)
-                                .qos(MqttPackets.qos(wish.qos()))
+                                .qos(MqttPackets.qos(options.qos()))
                                 .retainHandling(
-                                        Objects.requireNonNull(Mqtt5RetainHandling.fromCode(wish.retainHandling())))
-                                .retainAsPublished(wish.retainAsPublished())
+                                        Objects.requireNonNull(Mqtt5RetainHandling.fromCode(options.retainHandling())))
+                                .retainAsPublished(options.retainAsPublished())
                                 .build())
                         .userProperties(properties)
                         .build())

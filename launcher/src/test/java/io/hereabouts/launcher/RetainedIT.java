@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.launcher.RetainedClient.Wish;
+import io.hereabouts.launcher.RetainedClient.Options;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,9 +25,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What is retained about an entity is told to whoever subscribes to a neighborhood that it is in, and to whose neighborhood
- * it comes: on each of two edges, one of them a process of its own. It is one long class because the edges take longer to
- * start than most of its tests to run.
+ * The retained messages of an entity go to each new subscription whose neighborhood contains it, and to each whose
+ * neighborhood it enters: on two edges, one of them a child process. It is one long class because the edges take longer
+ * to start than most of its tests to run.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RetainedIT {
@@ -44,8 +44,8 @@ class RetainedIT {
     private ZoneEdges edges;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        edges = new ZoneEdges(folder);
+    void start(@TempDir Path directory) throws Exception {
+        edges = new ZoneEdges(directory);
     }
 
     @AfterAll
@@ -54,7 +54,7 @@ class RetainedIT {
     }
 
     @Test
-    void shouldTellANewSubscriptionOnEachEdgeWithAllItsProperties() throws Exception {
+    void shouldSendRetainedMessagesWithAllPropertiesToANewSubscriptionOnEachEdge() throws Exception {
         try (RetainedClient publisher = edges.east();
                 RetainedClient near = edges.east();
                 RetainedClient far = edges.west();
@@ -86,9 +86,9 @@ class RetainedIT {
             await().atMost(LONG).untilAsserted(() -> assertThat(edges.retained("new/b", "sensor/1"))
                     .containsExactly(true));
 
-            near.subscribe("new/+", Wish.of(2, IN_ZONE));
-            far.subscribe("new/+", Wish.of(1, IN_ZONE));
-            plain.subscribe("new/#", Wish.of(1, null));
+            near.subscribe("new/+", Options.of(2, IN_ZONE));
+            far.subscribe("new/+", Options.of(1, IN_ZONE));
+            plain.subscribe("new/#", Options.of(1, null));
 
             for (RetainedClient client : List.of(near, far)) {
                 await().atMost(LONG)
@@ -132,17 +132,17 @@ class RetainedIT {
                 RetainedClient always = edges.east();
                 RetainedClient ifNew = edges.east()) {
             publisher.retain("rh", 1, "0", "sensor/0");
-            never.subscribe("rh", new Wish(1, 2, true, IN_ZONE));
-            ifNew.subscribe("rh", new Wish(1, 1, false, IN_ZONE)).awaits("0 R");
-            ifNew.subscribe("rh", new Wish(1, 1, false, IN_ZONE));
-            always.subscribe("rh", Wish.of(1, IN_ZONE)).awaits("0 R");
-            always.subscribe("rh", Wish.of(1, IN_ZONE)).awaits("0 R", "0 R");
+            never.subscribe("rh", new Options(1, 2, true, IN_ZONE));
+            ifNew.subscribe("rh", new Options(1, 1, false, IN_ZONE)).awaits("0 R");
+            ifNew.subscribe("rh", new Options(1, 1, false, IN_ZONE));
+            always.subscribe("rh", Options.of(1, IN_ZONE)).awaits("0 R");
+            always.subscribe("rh", Options.of(1, IN_ZONE)).awaits("0 R", "0 R");
 
             publisher.retain("rh", 1, "1", "sensor/0");
             always.awaits("0 R", "0 R", "1");
             ifNew.awaits("0 R", "1");
             never.awaits("1 R");
-            ifNew.subscribe("rh", new Wish(1, 1, false, WITHIN_ZONE)).awaits("0 R", "1", "1 R");
+            ifNew.subscribe("rh", new Options(1, 1, false, WITHIN_ZONE)).awaits("0 R", "1", "1 R");
         }
     }
 
@@ -151,11 +151,11 @@ class RetainedIT {
         try (RetainedClient publisher = edges.east();
                 RetainedClient live = edges.west();
                 RetainedClient late = edges.west()) {
-            live.subscribe("clear", Wish.of(1, IN_ZONE));
+            live.subscribe("clear", Options.of(1, IN_ZONE));
             publisher.retain("clear", 1, "x", "sensor/0");
             publisher.send(publication("clear", 1, "", "sensor/0").build()).join();
             live.awaits("x", "");
-            late.subscribe("clear", Wish.of(1, IN_ZONE)).awaits("x R");
+            late.subscribe("clear", Options.of(1, IN_ZONE)).awaits("x R");
             assertThat(edges.retained("clear", "sensor/0")).containsExactly(true);
 
             publisher.retain("clear", 2, "", "sensor/0");
@@ -164,8 +164,8 @@ class RetainedIT {
             publisher.retain("clear", 1, "of another", "sensor/1");
             try (RetainedClient after = edges.east();
                     RetainedClient afterThere = edges.west()) {
-                after.subscribe("clear", Wish.of(1, IN_ZONE)).awaits("of another R");
-                afterThere.subscribe("clear", Wish.of(1, IN_ZONE)).awaits("of another R");
+                after.subscribe("clear", Options.of(1, IN_ZONE)).awaits("of another R");
+                afterThere.subscribe("clear", Options.of(1, IN_ZONE)).awaits("of another R");
             }
             assertThat(edges.publications())
                     .as("no tombstones among publications")
@@ -191,7 +191,7 @@ class RetainedIT {
                     .join();
             await().atMost(LONG).until(() -> {
                 subscriber.received().clear();
-                subscriber.subscribe("expiry", Wish.of(1, IN_ZONE));
+                subscriber.subscribe("expiry", Options.of(1, IN_ZONE));
                 await().atMost(LONG).until(() -> subscriber.received().stream()
                         .anyMatch(p -> payload(p).equals("long")));
                 return subscriber.received().stream()
@@ -209,12 +209,12 @@ class RetainedIT {
                 publisher.retain("killed/" + qos, qos, "qos " + qos, "sensor/0");
             }
             edges.killWest();
-            here.subscribe("killed/+", Wish.of(1, IN_ZONE));
+            here.subscribe("killed/+", Options.of(1, IN_ZONE));
             await().atMost(LONG)
                     .untilAsserted(() -> assertThat(here.got()).containsExactlyInAnyOrder("qos 1 R", "qos 2 R"));
             edges.restartWest();
             try (RetainedClient there = edges.west()) {
-                there.subscribe("killed/+", Wish.of(1, IN_ZONE));
+                there.subscribe("killed/+", Options.of(1, IN_ZONE));
                 await().atMost(LONG)
                         .untilAsserted(() -> assertThat(there.got()).containsExactlyInAnyOrder("qos 1 R", "qos 2 R"));
             }
@@ -222,16 +222,16 @@ class RetainedIT {
     }
 
     @Test
-    void shouldTellWhatComesIntoANeighborhood() throws Exception {
+    void shouldSendTheRetainedMessageOfAnEntityThatEntersANeighborhood() throws Exception {
         try (RetainedClient publisher = edges.east();
                 RetainedClient near = edges.east();
                 RetainedClient far = edges.west();
                 RetainedClient never = edges.west()) {
             publisher.retain("world", 1, "mover", "sensor/mover");
             publisher.retain("world", 1, "fixed", "sensor/0");
-            never.subscribe("world", new Wish(1, 2, false, IN_ZONE));
-            near.subscribe("world", Wish.of(1, IN_ZONE)).awaits("fixed R");
-            far.subscribe("world", new Wish(1, 1, false, IN_ZONE)).awaits("fixed R");
+            never.subscribe("world", new Options(1, 2, false, IN_ZONE));
+            near.subscribe("world", Options.of(1, IN_ZONE)).awaits("fixed R");
+            far.subscribe("world", new Options(1, 1, false, IN_ZONE)).awaits("fixed R");
 
             edges.move(true);
             near.awaits("fixed R", "mover R");
@@ -274,7 +274,7 @@ class RetainedIT {
         List<int[]> firstAtMost = new ArrayList<>();
         while (subscribers.size() < SUBSCRIBERS) {
             RetainedClient subscriber = subscribers.size() % 2 == 0 ? edges.east() : edges.west();
-            subscriber.subscribe("load", Wish.of(1, IN_ZONE));
+            subscriber.subscribe("load", Options.of(1, IN_ZONE));
             firstAtMost.add(publishers.next());
             subscribers.add(subscriber);
             publishers.subscribed();
@@ -315,7 +315,8 @@ class RetainedIT {
                     List<CompletableFuture<?>> all = new ArrayList<>();
                     for (int number = 0; number < FEW; number++) {
                         if (number == round % (FEW + 1)) {
-                            all.add(CompletableFuture.runAsync(() -> subscriber.subscribe(topic, Wish.of(1, IN_ZONE))));
+                            all.add(CompletableFuture.runAsync(
+                                    () -> subscriber.subscribe(topic, Options.of(1, IN_ZONE))));
                         }
                         all.add(publisher.send(publication(topic, 1, String.valueOf(number), "sensor/0")
                                 .retain(true)
@@ -326,7 +327,7 @@ class RetainedIT {
                     }
                     all.forEach(CompletableFuture::join);
                     if (round % (FEW + 1) == FEW) {
-                        subscriber.subscribe(topic, Wish.of(1, IN_ZONE));
+                        subscriber.subscribe(topic, Options.of(1, IN_ZONE));
                     }
                     ReceivedNumbers numbers = new ReceivedNumbers(subscriber, 0);
                     numbers.awaitLast(FEW - 1);
@@ -349,7 +350,7 @@ class RetainedIT {
         try (RetainedClient one = edges.east();
                 RetainedClient other = edges.west();
                 RetainedClient live = edges.east()) {
-            live.subscribe("order/+", Wish.of(1, IN_ZONE));
+            live.subscribe("order/+", Options.of(1, IN_ZONE));
             for (int round = 0; round < 20; round++) {
                 String topic = "order/" + round;
                 List<CompletableFuture<?>> all = new ArrayList<>();
@@ -368,8 +369,8 @@ class RetainedIT {
         }
         try (RetainedClient here = edges.east();
                 RetainedClient there = edges.west()) {
-            here.subscribe("order/+", Wish.of(1, IN_ZONE));
-            there.subscribe("order/+", Wish.of(1, IN_ZONE));
+            here.subscribe("order/+", Options.of(1, IN_ZONE));
+            there.subscribe("order/+", Options.of(1, IN_ZONE));
             for (RetainedClient client : List.of(here, there)) {
                 await().atMost(LONG).untilAsserted(() -> assertThat(client.got())
                         .containsExactlyInAnyOrderElementsOf(lasts.values()));

@@ -12,25 +12,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Router processes that share the partitions, each with a line of its own to Kafka. */
+/** Router processes that share the partitions, each behind its own proxy to Kafka. */
 final class RouterFleet implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final List<FaultProxy> lines;
+    private final List<FaultProxy> proxies;
     private final Map<String, String> settings;
     private final List<ChildProcess> running = new ArrayList<>();
 
-    private RouterFleet(List<FaultProxy> lines, Map<String, String> settings) {
-        this.lines = lines;
+    private RouterFleet(List<FaultProxy> proxies, Map<String, String> settings) {
+        this.proxies = proxies;
         this.settings = Map.copyOf(settings);
     }
 
-    /** One router for each line; returns when all of them route. */
-    static RouterFleet start(List<FaultProxy> lines, Map<String, String> settings) throws Exception {
-        RouterFleet fleet = new RouterFleet(lines, settings);
+    /** One router for each proxy; returns when all of them route. */
+    static RouterFleet start(List<FaultProxy> proxies, Map<String, String> settings) throws Exception {
+        RouterFleet fleet = new RouterFleet(proxies, settings);
         try {
-            for (int r = 0; r < lines.size(); r++) {
+            for (int r = 0; r < proxies.size(); r++) {
                 fleet.running.add(fleet.launch(r));
             }
             fleet.awaitReady();
@@ -43,7 +43,7 @@ final class RouterFleet implements AutoCloseable {
 
     private ChildProcess launch(int router) {
         Map<String, String> own = new HashMap<>(settings);
-        own.put("kafka.bootstrap-servers", "127.0.0.1:" + lines.get(router).port());
+        own.put("kafka.bootstrap-servers", "127.0.0.1:" + proxies.get(router).port());
         return ComponentMain.start("router", own);
     }
 
@@ -51,8 +51,8 @@ final class RouterFleet implements AutoCloseable {
         return running.size();
     }
 
-    FaultProxy line(int router) {
-        return lines.get(router);
+    FaultProxy proxy(int router) {
+        return proxies.get(router);
     }
 
     ChildProcess process(int router) {
@@ -68,7 +68,7 @@ final class RouterFleet implements AutoCloseable {
     void awaitReady() throws Exception {
         for (ChildProcess router : running) {
             Http http = new Http(router.port("http"));
-            await().atMost(PATIENCE).until(() -> http.status("/health/ready") == 200);
+            await().atMost(TIMEOUT).until(() -> http.status("/health/ready") == 200);
             assertThat(http.status("/health/live")).isEqualTo(200);
         }
     }

@@ -54,11 +54,11 @@ class SecuredCityIT {
     private Path file = Path.of("");
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
+    void start(@TempDir Path directory) throws Exception {
         issuer = TokenIssuer.start();
-        key = EdgeKeystore.make(folder);
+        key = EdgeKeystore.make(directory);
         file = Files.writeString(
-                folder.resolve("security.yaml"),
+                directory.resolve("security.yaml"),
                 issuer.jwtSection()
                         + """
                 users:
@@ -82,7 +82,7 @@ class SecuredCityIT {
                                         CITY.oneStageDescriptor().replaceAll("\\s+", " ")));
         Map<String, String> settings = new HashMap<>(key.settings());
         settings.putAll(Map.of(
-                "data", folder.resolve("data").toString(),
+                "data", directory.resolve("data").toString(),
                 "kafka.port", "0",
                 "mqtt.port", "0",
                 "mqtt.listeners", "tcp,tls,secure-websocket",
@@ -102,9 +102,9 @@ class SecuredCityIT {
 
     private static String run(ProcessBuilder builder) throws Exception {
         Process process = builder.redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 
     private String token(String user) throws Exception {
@@ -112,7 +112,7 @@ class SecuredCityIT {
     }
 
     @Test
-    void shouldLetARoleSpeakForTheEntitiesOfANeighborhoodOnly() throws Exception {
+    void shouldAuthorizeARoleForTheEntitiesOfANeighborhoodOnly() throws Exception {
         SortedSet<String> inside = inside();
         String outside = CITY.entities().stream()
                 .filter(e -> e.isA(Category.of("detector")))
@@ -141,7 +141,7 @@ class SecuredCityIT {
                 .connect();
     }
 
-    /** Each member has rights of its own; whom they are taken from is no member any more. */
+    /** Each member has its own ACL; one that loses the authorization leaves the group. */
     @Test
     void shouldShareAmongThoseWhoseRolesGrantIt() throws Exception {
         MqttTestClient warden = connected("warden");

@@ -33,7 +33,7 @@ class SecuredKafkaIT {
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<String> logged = new CopyOnWriteArrayList<>();
     private final List<Runnable> undo = new ArrayList<>();
@@ -69,12 +69,12 @@ class SecuredKafkaIT {
 
     @Test
     void shouldDeliverThroughAKafkaThatAsksForAPasswordAndNeverLogIt() throws Exception {
-        try (SecuredKafka kafka = SecuredKafka.launch(folder.resolve("kafka"))) {
-            Path secrets = Files.writeString(folder.resolve("kafka.properties"), kafka.clientSettings());
+        try (SecuredKafka kafka = SecuredKafka.launch(directory.resolve("kafka"))) {
+            Path secrets = Files.writeString(directory.resolve("kafka.properties"), kafka.clientSettings());
             StackSettings settings = Settings.load(
                     Optional.empty(),
                     Map.of(
-                            "data", folder.toString(),
+                            "data", directory.toString(),
                             "mqtt.port", "0",
                             "kafka.bootstrap-servers", kafka.bootstrapServers(),
                             "kafka.settings-file", secrets.toString()),

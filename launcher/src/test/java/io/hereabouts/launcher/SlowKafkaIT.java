@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A Kafka that takes everything and says so late: somewhat late, and later than the edge waits; and one that is cut off. */
+/** A Kafka whose responses are late, below and beyond the publish timeout; and one that is unreachable. */
 @Tag("chaos")
 class SlowKafkaIT {
 
@@ -47,7 +47,7 @@ class SlowKafkaIT {
     private static final Duration BELOW_TIMEOUT = Duration.ofMillis(400);
     private static final Duration BEYOND_TIMEOUT = PUBLISH_TIMEOUT.plusSeconds(2);
     private static final Duration SOON = Duration.ofMinutes(1);
-    private static final int KAFKA_AWAY = 0x97;
+    private static final int QUOTA_EXCEEDED = 0x97;
     private static final int SOME = 50;
 
     /** Too large for all of {@link #FLOOD} to be on their way within the 16 MiB that an edge has for QoS 0. */
@@ -57,78 +57,79 @@ class SlowKafkaIT {
     private static final int WITHIN_BOUND = (16 << 20) / LARGE;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Started started = new Started();
     private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
     private final ProcessHealth health = EmbeddedStack.health();
-    private Rig rig;
+    private Fixture fixture;
 
-    /** Everything but Kafka is behind the line. */
-    private record Rig(FaultProxy line, int port, Neighbor neighbor, Wiring wiring) {}
+    /** Everything but Kafka is behind the proxy. */
+    private record Fixture(FaultProxy proxy, int port, VerifyingSubscriber subscriber, Wiring wiring) {}
 
     @BeforeEach
     void start() throws Exception {
-        RestartableKafka kafka = started.add(new RestartableKafka(folder.resolve("kafka"), 1));
-        FaultProxy line = kafka.proxies().get(0);
+        RestartableKafka kafka = started.add(new RestartableKafka(directory.resolve("kafka"), 1));
+        FaultProxy proxy = kafka.proxies().get(0);
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
                         "kafka.bootstrap-servers",
-                        "127.0.0.1:" + line.port(),
+                        "127.0.0.1:" + proxy.port(),
                         "edge.publish-timeout",
                         PUBLISH_TIMEOUT.toSeconds() + "s",
                         "mqtt.port",
                         "0",
                         "data",
-                        folder.toString()),
+                        directory.toString()),
                 Map.of());
         EmbeddedStack stack = started.add(EmbeddedStack.launch(settings, metrics, CITY.entities(), health));
-        rig = new Rig(line, stack.mqttPort(), started.add(new Neighbor(stack.mqttPort(), CITY)), stack.wiring());
+        fixture = new Fixture(
+                proxy, stack.mqttPort(), started.add(new VerifyingSubscriber(stack.mqttPort(), CITY)), stack.wiring());
         await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
     }
 
     @AfterEach
     void stop() {
-        rig.line().restore();
+        fixture.proxy().restore();
         started.close();
     }
 
     @Test
     void shouldAcknowledgeLateAndDeliverEverythingWhileKafkaIsSlow() {
-        Neighbor neighbor = rig.neighbor();
-        MqttTestClient publisher = started.add(MqttTestClient.connected(rig.port(), "publisher"));
-        rig.line().delay(BELOW_TIMEOUT);
+        VerifyingSubscriber subscriber = fixture.subscriber();
+        MqttTestClient publisher = started.add(MqttTestClient.connected(fixture.port(), "publisher"));
+        fixture.proxy().delay(BELOW_TIMEOUT);
 
         for (int i = 0; i < 3; i++) {
             long start = System.nanoTime();
-            assertThat(neighbor.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
+            assertThat(subscriber.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
             assertThat(System.nanoTime() - start).as("late").isGreaterThanOrEqualTo(BELOW_TIMEOUT.toNanos());
         }
-        List<CompletableFuture<Ack>> answers = new ArrayList<>();
+        List<CompletableFuture<Ack>> acks = new ArrayList<>();
         for (int i = 0; i < SOME; i++) {
-            answers.add(neighbor.publish(publisher, "publisher", 1 + i % 2, 100));
+            acks.add(subscriber.publish(publisher, "publisher", 1 + i % 2, 100));
         }
 
-        assertThat(answers.stream().map(CompletableFuture::join)).containsOnly(Ack.SUCCESS);
-        neighbor.awaitAcknowledged();
+        assertThat(acks.stream().map(CompletableFuture::join)).containsOnly(Ack.SUCCESS);
+        subscriber.awaitAcknowledged();
         assertThat(NotReady.reasons(health)).isEmpty();
         assertThat(publisher.isConnected()).as("never disconnected").isTrue();
-        assertThat(neighbor.isConnected()).as("never disconnected").isTrue();
+        assertThat(subscriber.isConnected()).as("never disconnected").isTrue();
         assertThat(counted("hereabouts.edge.refused")).isZero();
         assertThat(counted("hereabouts.edge.dropped")).isZero();
-        neighbor.verify();
+        subscriber.verify();
     }
 
     @Test
-    void shouldRouteOnWhereKafkaTakesSecondsToSayThatAnEdgeHasNoTopic() throws Exception {
+    void shouldKeepRoutingWhenKafkaIsSlowToReportAMissingTopic() throws Exception {
         Interest interest = new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse("#"), EdgeId.of("gone"));
         // and the router has two questions
-        rig.line().delay(Duration.ofMillis(1_500));
+        fixture.proxy().delay(Duration.ofMillis(1_500));
         try (KafkaProducer<byte[], byte[]> edge =
-                new KafkaProducer<>(rig.wiring().kafka().producer("gone"))) {
+                new KafkaProducer<>(fixture.wiring().kafka().producer("gone"))) {
             edge.send(new ProducerRecord<>(
-                            rig.wiring().topics().interests(),
+                            fixture.wiring().topics().interests(),
                             Partitions.partitionOf(interest.neighborhood(), 12),
                             Keys.interest(interest),
                             Framing.encode(new InterestRequest("", 1L))))
@@ -138,107 +139,107 @@ class SlowKafkaIT {
         await().atMost(SOON)
                 .until(() -> counted("hereabouts.router.dropped") + counted("hereabouts.router.threads.died") > 0);
         assertThat(counted("hereabouts.router.threads.died")).isZero();
-        rig.line().restore();
-        MqttTestClient publisher = started.add(MqttTestClient.connected(rig.port(), "publisher"));
-        assertThat(rig.neighbor().publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
-        rig.neighbor().verify();
+        fixture.proxy().restore();
+        MqttTestClient publisher = started.add(MqttTestClient.connected(fixture.port(), "publisher"));
+        assertThat(fixture.subscriber().publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
+        fixture.subscriber().verify();
     }
 
     @Test
-    void shouldAcknowledgeNothingThatKafkaDidNotTakeInTimeAndGoOnAfterwards() {
-        Neighbor neighbor = rig.neighbor();
-        MqttTestClient publisher = started.add(MqttTestClient.connected(rig.port(), "publisher"));
+    void shouldAcknowledgeNothingThatTimedOutAndRecover() {
+        VerifyingSubscriber subscriber = fixture.subscriber();
+        MqttTestClient publisher = started.add(MqttTestClient.connected(fixture.port(), "publisher"));
         for (int i = 0; i < SOME; i++) {
-            assertThat(neighbor.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
+            assertThat(subscriber.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
         }
-        MqttTestClient flood = started.add(MqttTestClient.connected(rig.port(), "flood"));
+        MqttTestClient flood = started.add(MqttTestClient.connected(fixture.port(), "flood"));
         MqttTestClient exact = started.add(
-                MqttTestClient.builder(rig.port(), "exact").reconnecting().build());
+                MqttTestClient.builder(fixture.port(), "exact").reconnecting().build());
         exact.resumeSession(600);
 
-        rig.line().delay(BEYOND_TIMEOUT);
+        fixture.proxy().delay(BEYOND_TIMEOUT);
         long start = System.nanoTime();
-        CompletableFuture<Ack> held = neighbor.publish(publisher, "publisher");
-        CompletableFuture<Ack> once = neighbor.publish(exact, "exact", 2, 100);
+        CompletableFuture<Ack> held = subscriber.publish(publisher, "publisher");
+        CompletableFuture<Ack> once = subscriber.publish(exact, "exact", 2, 100);
         for (int i = 0; i < FLOOD; i++) {
-            var unused = neighbor.publish(flood, "flood", 0, LARGE);
+            var unused = subscriber.publish(flood, "flood", 0, LARGE);
         }
 
         await().until(() -> dropped("kafka") >= FLOOD - WITHIN_BOUND);
         assertThat(held).as("QoS 0 is bounded, not timed out").isNotDone();
         Ack disconnected = held.join();
-        assertThat(disconnected.code()).isEqualTo(KAFKA_AWAY);
+        assertThat(disconnected.code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(disconnected.reason()).contains("Kafka has not acknowledged");
         assertThat(publisher.isConnected()).isFalse();
         assertThat(System.nanoTime() - start).as("held").isGreaterThanOrEqualTo(PUBLISH_TIMEOUT.toNanos());
         await().atMost(SOON).until(() -> dropped("kafka") == FLOOD);
-        assertRefused(neighbor, "refused");
+        assertRefused(subscriber, "refused");
 
         assertThat(once.join()).as("QoS 2 is written however long it takes").isEqualTo(Ack.SUCCESS);
         // that Kafka took something at last does not make it fast
-        assertRefused(neighbor, "refused too");
-        assertPlainGoesOn();
+        assertRefused(subscriber, "refused too");
+        assertPlainMqttWorks();
 
-        int acknowledged = neighbor.acknowledged();
-        rig.line().restore();
+        int acknowledged = subscriber.acknowledged();
+        fixture.proxy().restore();
         await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
-        MqttTestClient next = started.add(MqttTestClient.connected(rig.port(), "next"));
-        assertThat(neighbor.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
-        assertThat(neighbor.publish(exact, "exact", 2, 100).join()).isEqualTo(Ack.SUCCESS);
-        assertThat(neighbor.acknowledged()).isEqualTo(acknowledged + 2);
-        neighbor.verify();
-        assertThat(FLOOD - neighbor.receivedAtQos0())
+        MqttTestClient next = started.add(MqttTestClient.connected(fixture.port(), "next"));
+        assertThat(subscriber.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
+        assertThat(subscriber.publish(exact, "exact", 2, 100).join()).isEqualTo(Ack.SUCCESS);
+        assertThat(subscriber.acknowledged()).isEqualTo(acknowledged + 2);
+        subscriber.verify();
+        assertThat(FLOOD - subscriber.receivedAtQos0())
                 .as("what did not come is counted")
                 .isLessThanOrEqualTo((int) (dropped("kafka") + dropped("refused")));
     }
 
     @Test
-    void shouldAcknowledgeNothingWhileKafkaIsCutOffAndGoOnAfterwards() {
+    void shouldAcknowledgeNothingWhileKafkaIsUnreachableAndRecover() {
         MqttTestClient exact = started.add(
-                MqttTestClient.builder(rig.port(), "exact").reconnecting().build());
+                MqttTestClient.builder(fixture.port(), "exact").reconnecting().build());
         exact.resumeSession(600);
-        cutOffAndGoOn(exact, rig.line()::blackhole);
-        cutOffAndGoOn(exact, rig.line()::cut);
+        assertOutageAndRecovery(exact, fixture.proxy()::blackhole);
+        assertOutageAndRecovery(exact, fixture.proxy()::cut);
     }
 
-    private void cutOffAndGoOn(MqttTestClient exact, Runnable cutOff) {
-        Neighbor neighbor = rig.neighbor();
-        MqttTestClient publisher = started.add(MqttTestClient.connected(rig.port(), "publisher"));
-        assertThat(neighbor.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
+    private void assertOutageAndRecovery(MqttTestClient exact, Runnable cutOff) {
+        VerifyingSubscriber subscriber = fixture.subscriber();
+        MqttTestClient publisher = started.add(MqttTestClient.connected(fixture.port(), "publisher"));
+        assertThat(subscriber.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
 
         cutOff.run();
-        CompletableFuture<Ack> once = neighbor.publish(exact, "exact", 2, 100);
-        assertThat(neighbor.publish(publisher, "publisher").join().code()).isEqualTo(KAFKA_AWAY);
+        CompletableFuture<Ack> once = subscriber.publish(exact, "exact", 2, 100);
+        assertThat(subscriber.publish(publisher, "publisher").join().code()).isEqualTo(QUOTA_EXCEEDED);
         await().atMost(SOON).until(() -> NotReady.reasons(health).stream()
                 .anyMatch(reason -> reason.startsWith("edge: Kafka does not answer")));
-        assertRefused(neighbor, "refused");
-        assertPlainGoesOn();
+        assertRefused(subscriber, "refused");
+        assertPlainMqttWorks();
         assertThat(once).as("QoS 2 waits for Kafka").isNotDone();
 
-        rig.line().restore();
+        fixture.proxy().restore();
         assertThat(once.join()).isEqualTo(Ack.SUCCESS);
         await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
-        MqttTestClient next = started.add(MqttTestClient.connected(rig.port(), "next"));
-        assertThat(neighbor.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
-        neighbor.verify();
+        MqttTestClient next = started.add(MqttTestClient.connected(fixture.port(), "next"));
+        assertThat(subscriber.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
+        subscriber.verify();
     }
 
-    private void assertRefused(Neighbor neighbor, String name) {
-        MqttTestClient client = started.add(MqttTestClient.connected(rig.port(), name));
-        Ack answer = neighbor.publish(client, name).join();
-        assertThat(answer.code()).isEqualTo(KAFKA_AWAY);
-        assertThat(answer.reason()).contains("Kafka does not answer");
+    private void assertRefused(VerifyingSubscriber subscriber, String name) {
+        MqttTestClient client = started.add(MqttTestClient.connected(fixture.port(), name));
+        Ack ack = subscriber.publish(client, name).join();
+        assertThat(ack.code()).isEqualTo(QUOTA_EXCEEDED);
+        assertThat(ack.reason()).contains("Kafka does not answer");
         assertThat(client.isConnected()).as("refused by a PUBACK").isTrue();
         double before = dropped("refused");
-        var unused = neighbor.publish(client, name, 0, 100);
+        var unused = subscriber.publish(client, name, 0, 100);
         await().until(() -> dropped("refused") == before + 1);
         assertThat(NotReady.reasons(health)).anyMatch(reason -> reason.startsWith("edge: Kafka does not answer"));
     }
 
-    private void assertPlainGoesOn() {
+    private void assertPlainMqttWorks() {
         List<String> received = new CopyOnWriteArrayList<>();
         MqttTestClient plain = started.add(MqttTestClient.connected(
-                rig.port(), "plain", p -> received.add(p.getTopic().toString())));
+                fixture.port(), "plain", p -> received.add(p.getTopic().toString())));
         assertThat(plain.subscribeAsync("plain/#", 1).join()).isEqualTo(Ack.granted(1));
         assertThat(plain.publishAsync("plain/x", 1, "plain").join()).isEqualTo(Ack.SUCCESS);
         await().untilAsserted(() -> assertThat(received).containsExactly("plain/x"));

@@ -6,37 +6,37 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A folder for a Kafka whose disk is soon full, until room is made. */
+/** A directory for Kafka's data that is soon full, until it is enlarged. */
 interface SmallDisk extends AutoCloseable {
 
     /** Where Kafka's data go. */
-    Path folder();
+    Path directory();
 
-    /** What a broker on it is started by; see {@link RestartableKafka}. */
+    /** The command that starts a broker on it; see {@link io.hereabouts.testkit.process.Jvm#wrapper}. */
     List<String> wrapper();
 
-    /** There is room enough from the next start on. */
-    void makeRoom();
+    /** Gives it enough space from the next start on. */
+    void enlarge();
 
     @Override
     void close();
 
-    /** In any folder, by a limit on the size of each file: needs no rights, and what is beyond is refused as EFBIG. */
+    /** In any directory, by a limit on the size of each file: needs no rights, and what is beyond is refused as EFBIG. */
     final class LimitedFiles implements SmallDisk {
 
         /** Kafka makes its index files of 10 MiB. */
         private static final int KIB = 11 << 10;
 
-        private final Path folder;
+        private final Path directory;
         private boolean limited = true;
 
-        LimitedFiles(Path folder) {
-            this.folder = folder;
+        LimitedFiles(Path directory) {
+            this.directory = directory;
         }
 
         @Override
-        public Path folder() {
-            return folder;
+        public Path directory() {
+            return directory;
         }
 
         @Override
@@ -45,7 +45,7 @@ interface SmallDisk extends AutoCloseable {
         }
 
         @Override
-        public void makeRoom() {
+        public void enlarge() {
             limited = false;
         }
 
@@ -56,26 +56,26 @@ interface SmallDisk extends AutoCloseable {
     /** A file system of its own in memory, for which one has to be root: what is beyond is refused as ENOSPC. */
     final class SmallFileSystem implements SmallDisk {
 
-        private final Path folder;
+        private final Path directory;
 
-        private SmallFileSystem(Path folder) {
-            this.folder = folder;
+        private SmallFileSystem(Path directory) {
+            this.directory = directory;
         }
 
         /** @throws IOException if this process may not mount it */
-        static SmallFileSystem mount(Path folder) throws IOException {
-            Files.createDirectories(folder);
+        static SmallFileSystem mount(Path directory) throws IOException {
+            Files.createDirectories(directory);
             Command.Result result =
-                    Command.run(List.of("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", folder.toString()));
+                    Command.run(List.of("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", directory.toString()));
             if (result.exitCode() != 0) {
                 throw new IOException(result.output());
             }
-            return new SmallFileSystem(folder);
+            return new SmallFileSystem(directory);
         }
 
         @Override
-        public Path folder() {
-            return folder.resolve("kafka");
+        public Path directory() {
+            return directory.resolve("kafka");
         }
 
         @Override
@@ -84,15 +84,15 @@ interface SmallDisk extends AutoCloseable {
         }
 
         @Override
-        public void makeRoom() {
-            Command.run(List.of("mount", "-o", "remount,size=512m", folder.toString()))
+        public void enlarge() {
+            Command.run(List.of("mount", "-o", "remount,size=512m", directory.toString()))
                     .requireSuccess();
         }
 
         /** Lazily: a broker that was killed may not have let go of it yet. */
         @Override
         public void close() {
-            Command.run(List.of("umount", "-l", folder.toString())).requireSuccess();
+            Command.run(List.of("umount", "-l", directory.toString())).requireSuccess();
         }
     }
 }

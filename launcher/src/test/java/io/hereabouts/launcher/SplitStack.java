@@ -21,12 +21,13 @@ final class SplitStack implements AutoCloseable {
     private final TwoRouters routers;
     private final String kafkaServers;
 
-    private SplitStack(SeededCity city, Path folder, EdgeConfig.Limits limits, MeterRegistry metrics) throws Exception {
+    private SplitStack(SeededCity city, Path directory, EdgeConfig.Limits limits, MeterRegistry metrics)
+            throws Exception {
         try {
-            EmbeddedKafka kafka = started.add(EmbeddedKafka.launch(folder.resolve("kafka"), 0));
+            EmbeddedKafka kafka = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
             this.kafkaServers = kafka.bootstrapServers();
             this.edges = started.add(CityEdges.start(kafkaServers, city, limits, metrics));
-            this.routers = started.add(TwoRouters.start(kafkaServers, folder));
+            this.routers = started.add(TwoRouters.start(kafkaServers, directory));
         } catch (Exception e) {
             started.close();
             throw e;
@@ -34,9 +35,9 @@ final class SplitStack implements AutoCloseable {
     }
 
     /** Returns when all of it runs. */
-    static SplitStack start(SeededCity city, Path folder, EdgeConfig.Limits limits, MeterRegistry metrics)
+    static SplitStack start(SeededCity city, Path directory, EdgeConfig.Limits limits, MeterRegistry metrics)
             throws Exception {
-        return new SplitStack(city, folder, limits, metrics);
+        return new SplitStack(city, directory, limits, metrics);
     }
 
     int eastPort() {

@@ -18,7 +18,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * HiveMQ CE as somebody would install it: a process and a home folder of its own, the extension's zip unpacked into
+ * HiveMQ CE as somebody would install it: a process and a home directory of its own, the extension's zip unpacked into
  * {@code extensions}. On its class path is nothing that the extension has to bring itself.
  */
 final class StandaloneHivemq implements AutoCloseable {

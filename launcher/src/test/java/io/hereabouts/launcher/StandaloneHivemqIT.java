@@ -45,21 +45,21 @@ class StandaloneHivemqIT {
     private static final Duration STOP = Duration.ofSeconds(30);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldServeNeighborhoodsBesideAnEmbeddedEdge() throws Exception {
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
-                        "data", folder.resolve("stack").toString(),
+                        "data", directory.resolve("stack").toString(),
                         "kafka.port", "0",
                         "mqtt.port", "0",
                         "bridge.topics", "signs/#"),
                 Map.of());
         try (EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities());
                 StandaloneHivemq hivemq = StandaloneHivemq.install(
-                        folder.resolve("hivemq"),
+                        directory.resolve("hivemq"),
                         Map.of(
                                 "kafka.bootstrap-servers", stack.kafkaServers(),
                                 "mqtt.allow-anonymous", "true",
@@ -77,12 +77,12 @@ class StandaloneHivemqIT {
                         .filter(e -> e.isA(Category.of("detector")))
                         .map(e -> e.id().value())
                         .toList();
-                List<CompletableFuture<Ack>> answers = new ArrayList<>();
+                List<CompletableFuture<Ack>> acks = new ArrayList<>();
                 for (String detector : detectors) {
-                    answers.add(inside.publishAsync("t/in", 1, detector, detector));
-                    answers.add(outside.publishAsync("t/out", 1, detector, detector));
+                    acks.add(inside.publishAsync("t/in", 1, detector, detector));
+                    acks.add(outside.publishAsync("t/out", 1, detector, detector));
                 }
-                assertThat(answers.stream().map(CompletableFuture::join)).containsOnly(Ack.SUCCESS);
+                assertThat(acks.stream().map(CompletableFuture::join)).containsOnly(Ack.SUCCESS);
 
                 List<String> expected = twice(new Oracle(CITY.entities(), List.of())
                         .resolve(new DescriptorParser(Settings.descriptorLimits(settings)).parse(descriptor)));
@@ -106,11 +106,11 @@ class StandaloneHivemqIT {
 
     private static void shouldMissNothingWhileHivemqIsStopped(StandaloneHivemq hivemq, EmbeddedStack stack)
             throws Exception {
-        MqttTestClient sleeper = MqttTestClient.create(hivemq.port(), "sleeper");
-        sleeper.startSession(3_600);
-        sleeper.subscribe("s", MqttQos.EXACTLY_ONCE);
-        retain(sleeper, "before");
-        sleeper.disconnect();
+        MqttTestClient offline = MqttTestClient.create(hivemq.port(), "offline");
+        offline.startSession(3_600);
+        offline.subscribe("s", MqttQos.EXACTLY_ONCE);
+        retain(offline, "before");
+        offline.disconnect();
         hivemq.process().terminate(STOP);
         try (MqttTestClient publisher = MqttTestClient.connected(stack.mqttPort(), "publisher")) {
             for (int i = 0; i < 20; i++) {
@@ -126,14 +126,14 @@ class StandaloneHivemqIT {
         elsewhere.disconnect();
         hivemq.restart();
         awaitListening(hivemq);
-        assertThat(sleeper.resumeSession(0)).isTrue();
-        await().atMost(START).untilAsserted(() -> assertThat(sleeper.payloads())
+        assertThat(offline.resumeSession(0)).isTrue();
+        await().atMost(START).untilAsserted(() -> assertThat(offline.payloads())
                 .containsExactlyElementsOf(
                         IntStream.range(0, 20).mapToObj(String::valueOf).toList()));
-        sleeper.subscribe("signs/1", MqttQos.EXACTLY_ONCE);
+        offline.subscribe("signs/1", MqttQos.EXACTLY_ONCE);
         await().atMost(START)
-                .untilAsserted(() -> assertThat(sleeper.payloads()).hasSize(21).endsWith("meanwhile"));
-        sleeper.disconnect();
+                .untilAsserted(() -> assertThat(offline.payloads()).hasSize(21).endsWith("meanwhile"));
+        offline.disconnect();
     }
 
     private static void retain(MqttTestClient client, String payload) {
@@ -148,7 +148,7 @@ class StandaloneHivemqIT {
     void shouldNotOpenTheBrokerWithoutKafka() throws Exception {
         int kafkaPort = Ports.free();
         try (StandaloneHivemq hivemq = StandaloneHivemq.install(
-                folder.resolve("hivemq"),
+                directory.resolve("hivemq"),
                 Map.of("kafka.bootstrap-servers", "127.0.0.1:" + kafkaPort, "kafka.start-timeout", "10s"))) {
             await().atMost(START).until(() -> {
                 assertThat(hivemq.listens()).isFalse();
@@ -167,7 +167,7 @@ class StandaloneHivemqIT {
                         .until(() ->
                                 hivemq.process().output().contains("is ready, Kafka at " + kafka.bootstrapServers()));
                 assertThat(catchThrowable(() -> MqttTestClient.connected(hivemq.port(), "client")))
-                        .as("nothing says who may come in")
+                        .as("neither a security file nor anonymous access is configured")
                         .hasMessageContaining("NOT_AUTHORIZED");
                 hivemq.process().terminate(STOP);
             }
@@ -176,7 +176,7 @@ class StandaloneHivemqIT {
 
     /** With the topics, and nobody else. */
     private EmbeddedKafka kafka(int port) throws Exception {
-        EmbeddedKafka kafka = EmbeddedKafka.launch(folder.resolve("kafka"), port);
+        EmbeddedKafka kafka = EmbeddedKafka.launch(directory.resolve("kafka"), port);
         TopicCatalogue topics = TopicCatalogue.withPartitions(12);
         try (TopicAdmin admin = new TopicAdmin(KafkaConnection.to(kafka.bootstrapServers()), topics)) {
             admin.create(topics.fixed());
@@ -185,10 +185,10 @@ class StandaloneHivemqIT {
     }
 
     @Test
-    void shouldEndAtOnceWhenItIsToldToWhileItWaitsForKafka() throws Exception {
+    void shouldExitOnSigtermWhileItWaitsForKafka() throws Exception {
         int kafkaPort = Ports.free();
         try (StandaloneHivemq hivemq = StandaloneHivemq.install(
-                folder.resolve("hivemq"),
+                directory.resolve("hivemq"),
                 Map.of("kafka.bootstrap-servers", "127.0.0.1:" + kafkaPort, "kafka.start-timeout", "10m"))) {
             await().atMost(START)
                     .until(() -> hivemq.process().output().contains("waits: Kafka at 127.0.0.1:" + kafkaPort));
@@ -198,14 +198,14 @@ class StandaloneHivemqIT {
     }
 
     @Test
-    void shouldLetInWhomTheSecurityFileAdmitsAndNobodyElse() throws Exception {
+    void shouldAuthenticateAndAuthorizeByTheSecurityFile() throws Exception {
         Path file = Files.writeString(
-                folder.resolve("security.yaml"),
+                directory.resolve("security.yaml"),
                 "users: {alice: {password: '" + PasswordHash.of("secret") + "', roles: [chat]}}\n"
                         + "roles: {chat: {publish: [{topics: chat/#}]}}\n");
         try (EmbeddedKafka kafka = kafka(0);
                 StandaloneHivemq hivemq = StandaloneHivemq.install(
-                        folder.resolve("hivemq"),
+                        directory.resolve("hivemq"),
                         Map.of(
                                 "kafka.bootstrap-servers",
                                 kafka.bootstrapServers(),

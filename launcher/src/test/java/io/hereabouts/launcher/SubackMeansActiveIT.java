@@ -68,7 +68,7 @@ class SubackMeansActiveIT {
     private static final Duration ARRIVAL = Duration.ofSeconds(60);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final SeededCity city = SeededCity.generate(7, 8);
     private final List<String> detectors = city.entities().stream()
@@ -83,7 +83,7 @@ class SubackMeansActiveIT {
 
     @Test
     void shouldMatchWhatIsPublishedFromTheSubacksCallback() throws Exception {
-        try (SplitStack stack = SplitStack.start(city, folder, LIMITS, new SimpleMeterRegistry())) {
+        try (SplitStack stack = SplitStack.start(city, directory, LIMITS, new SimpleMeterRegistry())) {
             int near = stack.eastPort();
             int far = stack.westPort();
             TwoRouters routers = stack.routers();
@@ -103,10 +103,9 @@ class SubackMeansActiveIT {
 
     private void shouldNotSucceedWithoutRouters(int port) {
         try (MqttTestClient client = MqttTestClient.connected(port, "late")) {
-            Ack answer =
-                    client.subscribeAsync("late/#", 1, descriptor(-1), "late").join();
-            assertThat(answer.code()).isEqualTo(0x97);
-            assertThat(answer.reason()).isNotBlank();
+            Ack ack = client.subscribeAsync("late/#", 1, descriptor(-1), "late").join();
+            assertThat(ack.code()).isEqualTo(0x97);
+            assertThat(ack.reason()).isNotBlank();
         }
     }
 
@@ -174,12 +173,12 @@ class SubackMeansActiveIT {
         Optional<Ack> published = Optional.empty();
         while (published.isEmpty()) {
             published = client.subscribeAsync(topic, 1, descriptor, id)
-                    .thenCompose(answer -> {
-                        if (answer.code() == 0x97) {
+                    .thenCompose(ack -> {
+                        if (ack.code() == 0x97) {
                             refused.incrementAndGet();
                             return CompletableFuture.completedFuture(Optional.<Ack>empty());
                         }
-                        assertThat(answer).isEqualTo(Ack.granted(1));
+                        assertThat(ack).isEqualTo(Ack.granted(1));
                         return publisher.publishAsync(topic, 1, "x", entity).thenApply(Optional::of);
                     })
                     .join();
@@ -188,12 +187,12 @@ class SubackMeansActiveIT {
     }
 
     private void subscribe(MqttTestClient client, String filter, String descriptor, String id) {
-        Ack answer = client.subscribeAsync(filter, 1, descriptor, id).join();
-        while (answer.code() == 0x97) {
+        Ack ack = client.subscribeAsync(filter, 1, descriptor, id).join();
+        while (ack.code() == 0x97) {
             refused.incrementAndGet();
-            answer = client.subscribeAsync(filter, 1, descriptor, id).join();
+            ack = client.subscribeAsync(filter, 1, descriptor, id).join();
         }
-        assertThat(answer).isEqualTo(Ack.granted(1));
+        assertThat(ack).isEqualTo(Ack.granted(1));
     }
 
     private void received(Mqtt5Publish publish) {

@@ -28,13 +28,13 @@ class TakeoverIT {
     private static final long FOREVER = 0xFFFF_FFFFL;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private TwoEdges stack;
 
     @BeforeAll
     void startStack() throws Exception {
-        stack = new TwoEdges(folder);
+        stack = new TwoEdges(directory);
     }
 
     @AfterAll
@@ -42,12 +42,12 @@ class TakeoverIT {
         stack.close();
     }
 
-    /** A client with a session that lasts, what it is handed, and the DISCONNECT that it gets. */
-    private static final class Roamer {
+    /** A client with a persistent session. */
+    private static final class RoamingClient {
         final MqttTestClient client;
         final boolean sessionPresent;
 
-        Roamer(int port, String id) {
+        RoamingClient(int port, String id) {
             client = MqttTestClient.create(port, id);
             sessionPresent = client.resumeSession(FOREVER);
         }
@@ -58,9 +58,10 @@ class TakeoverIT {
         }
 
         void assertTakenOverBy(String edge) {
-            Mqtt5Disconnect said = client.awaitDisconnect();
-            assertThat(said.getReasonCode().getCode()).isEqualTo(0x8E);
-            assertThat(said.getReasonString().orElseThrow()).hasToString("the client has connected to edge " + edge);
+            Mqtt5Disconnect disconnect = client.awaitDisconnect();
+            assertThat(disconnect.getReasonCode().getCode()).isEqualTo(0x8E);
+            assertThat(disconnect.getReasonString().orElseThrow())
+                    .hasToString("the client has connected to edge " + edge);
         }
     }
 
@@ -83,18 +84,18 @@ class TakeoverIT {
     @Test
     void shouldLeaveNoSessionBehind() throws Exception {
         List<String> ids = IntStream.range(0, 60).mapToObj(i -> "mover " + i).toList();
-        List<Roamer> atEast =
-                ids.stream().map(id -> new Roamer(stack.east.port(), id)).toList();
+        List<RoamingClient> atEast =
+                ids.stream().map(id -> new RoamingClient(stack.east.port(), id)).toList();
         await().atMost(SOON)
                 .until(() -> keys(TwoEdges.TOPICS.sessions(), "mover").size() == ids.size());
         for (int i = 0; i < ids.size(); i++) {
-            Roamer atWest = new Roamer(stack.west.port(), ids.get(i));
+            RoamingClient atWest = new RoamingClient(stack.west.port(), ids.get(i));
             atEast.get(i).assertTakenOverBy("west");
             atWest.client.endSession();
         }
 
         assertThat(ids).noneMatch(id -> {
-            Roamer back = new Roamer(stack.east.port(), id);
+            RoamingClient back = new RoamingClient(stack.east.port(), id);
             back.client.endSession();
             return back.sessionPresent;
         });
@@ -102,13 +103,13 @@ class TakeoverIT {
 
     @Test
     void shouldServeAClientOnTheEdgeThatItConnectedToLast() throws Exception {
-        Roamer atEast = new Roamer(stack.east.port(), "roamer");
+        RoamingClient atEast = new RoamingClient(stack.east.port(), "roamer");
         atEast.subscribe("roam");
         publish("roam", "at east");
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(atEast.client.payloads()).containsExactly("at east"));
 
-        Roamer atWest = new Roamer(stack.west.port(), "roamer");
+        RoamingClient atWest = new RoamingClient(stack.west.port(), "roamer");
         assertThat(atWest.sessionPresent).isFalse();
         atWest.subscribe("roam");
         atEast.assertTakenOverBy("west");
@@ -124,7 +125,7 @@ class TakeoverIT {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(atWest.client.payloads()).containsExactly("at west"));
 
-        Roamer again = new Roamer(stack.east.port(), "roamer");
+        RoamingClient again = new RoamingClient(stack.east.port(), "roamer");
         assertThat(again.sessionPresent).as("nothing of it is left at east").isFalse();
         atWest.assertTakenOverBy("east");
         again.subscribe("roam");
@@ -145,33 +146,34 @@ class TakeoverIT {
     }
 
     @Test
-    void shouldEndTheSessionThatSleepsOnAnotherEdge() {
-        Roamer sleeper = new Roamer(stack.east.port(), "sleeper");
-        sleeper.subscribe("sleep");
-        sleeper.client.disconnect();
-        assertThat(keys(TwoEdges.TOPICS.subscriptions(), "sleeper")).hasSize(1);
+    void shouldEndTheOfflineSessionOnAnotherEdge() {
+        RoamingClient offline = new RoamingClient(stack.east.port(), "offline");
+        offline.subscribe("sleep");
+        offline.client.disconnect();
+        assertThat(keys(TwoEdges.TOPICS.subscriptions(), "offline")).hasSize(1);
 
-        Roamer awake = new Roamer(stack.west.port(), "sleeper");
+        RoamingClient online = new RoamingClient(stack.west.port(), "offline");
         await().atMost(SOON)
-                .until(() -> keys(TwoEdges.TOPICS.subscriptions(), "sleeper").isEmpty()
+                .until(() -> keys(TwoEdges.TOPICS.subscriptions(), "offline").isEmpty()
                         && keys(TwoEdges.TOPICS.interests(), "|sleep|").isEmpty());
-        assertThat(awake.client.isConnected()).isTrue();
-        awake.client.endSession();
+        assertThat(online.client.isConnected()).isTrue();
+        online.client.endSession();
         await().atMost(SOON)
-                .until(() -> keys(TwoEdges.TOPICS.sessions(), "sleeper").isEmpty());
+                .until(() -> keys(TwoEdges.TOPICS.sessions(), "offline").isEmpty());
     }
 
     /** Two clients with one id that both come back at once: as on one broker, and nothing else is disturbed. */
     @Test
-    void shouldBearClientsThatFightForAnId() {
-        Roamer other = new Roamer(stack.east.port(), "peaceful");
+    void shouldTolerateClientsThatCompeteForOneId() {
+        RoamingClient other = new RoamingClient(stack.east.port(), "peaceful");
         other.subscribe("peace");
         List<Integer> reasons = new CopyOnWriteArrayList<>();
         for (int port : new int[] {stack.east.port(), stack.west.port()}) {
             stack.add(MqttTestClient.builder(port, "fighter")
                             .configure(options -> options.addDisconnectedListener(context -> {
-                                        if (context.getCause() instanceof Mqtt5DisconnectException said) {
-                                            reasons.add(said.getMqttMessage()
+                                        if (context.getCause() instanceof Mqtt5DisconnectException disconnect) {
+                                            reasons.add(disconnect
+                                                    .getMqttMessage()
                                                     .getReasonCode()
                                                     .getCode());
                                         }

@@ -28,23 +28,23 @@ final class TwoEdges implements AutoCloseable {
     static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(3);
     static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
 
-    /** Shorter than the heartbeat: who lives stays because he answers. */
+    /** Shorter than the heartbeat: a live edge stays because it answers the probe. */
     static final Duration EXPIRY = Duration.ofSeconds(3);
 
     final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     final KafkaConnection kafka;
     final Edge east;
     final Edge west;
-    /** The line between clients and east. */
-    final FaultProxy line;
+    /** The proxy between clients and east. */
+    final FaultProxy proxy;
 
     private final Started started = new Started();
-    private final Path folder;
+    private final Path directory;
 
-    TwoEdges(Path folder) throws Exception {
-        this.folder = folder;
+    TwoEdges(Path directory) throws Exception {
+        this.directory = directory;
         try {
-            EmbeddedKafka broker = started.add(EmbeddedKafka.launch(folder.resolve("kafka"), 0));
+            EmbeddedKafka broker = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
             kafka = KafkaConnection.to(broker.bootstrapServers());
             try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
                 admin.create(TOPICS.fixed());
@@ -58,7 +58,7 @@ final class TwoEdges implements AutoCloseable {
                     Resolver.launch(ResolverConfig.withDefaults(kafka, TOPICS).withEdgeExpiry(EXPIRY), world, meters));
             east = started.add(edge("east", kafka));
             west = started.add(edge("west", kafka));
-            line = started.add(FaultProxy.to("127.0.0.1", east.port()));
+            proxy = started.add(FaultProxy.to("127.0.0.1", east.port()));
         } catch (Exception e) {
             started.close();
             throw e;
@@ -76,7 +76,7 @@ final class TwoEdges implements AutoCloseable {
 
     /** One more edge in a process of its own. */
     ChildProcess process(String id) {
-        return started.add(ComponentMain.edge(kafka, id, 0, folder.resolve(id)));
+        return started.add(ComponentMain.edge(kafka, id, 0, directory.resolve(id)));
     }
 
     <T extends AutoCloseable> T add(T what) {

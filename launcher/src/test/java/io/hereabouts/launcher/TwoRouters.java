@@ -18,15 +18,15 @@ final class TwoRouters implements AutoCloseable {
     private final List<ChildProcess> running = new ArrayList<>();
     private int next;
 
-    private TwoRouters(String kafka, Path folder) {
+    private TwoRouters(String kafka, Path directory) {
         settings.put("kafka.bootstrap-servers", kafka);
         settings.put("router.session-timeout", SESSION_TIMEOUT.toSeconds() + "s");
-        settings.put("data", folder.resolve("routers").toString());
+        settings.put("data", directory.resolve("routers").toString());
     }
 
     /** Returns when both route. */
-    static TwoRouters start(String kafka, Path folder) throws Exception {
-        TwoRouters routers = new TwoRouters(kafka, folder);
+    static TwoRouters start(String kafka, Path directory) throws Exception {
+        TwoRouters routers = new TwoRouters(kafka, directory);
         try {
             routers.running.add(ComponentMain.start("router", routers.settings));
             routers.running.add(ComponentMain.start("router", routers.settings));

@@ -37,7 +37,7 @@ class UpgradeIT {
     private static final int PUBLICATIONS = 2_000;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private final SeededCity city = SeededCity.generate(11, 10);
     private final Started started = new Started();
@@ -45,7 +45,7 @@ class UpgradeIT {
 
     @BeforeAll
     void startKafkaAndResolver() throws Exception {
-        EmbeddedKafka kafka = started.add(EmbeddedKafka.launch(folder.resolve("kafka"), 0));
+        EmbeddedKafka kafka = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
         servers = kafka.bootstrapServers();
         started.add(CityResolver.start(servers, city, new SimpleMeterRegistry()));
     }
@@ -57,8 +57,8 @@ class UpgradeIT {
 
     @Test
     void shouldLoseNothingWhileTwoReleasesWorkTogether() throws Exception {
-        Release before = Release.before(folder.resolve("before"));
-        Release after = Release.after(folder.resolve("after"));
+        Release before = Release.before(directory.resolve("before"));
+        Release after = Release.after(directory.resolve("after"));
         List<ChildProcess> edges = List.of(edge("old", before), edge("new", after));
         List<ChildProcess> routers = List.of(
                 start("router", Map.of("kafka.bootstrap-servers", servers), before),
@@ -68,7 +68,7 @@ class UpgradeIT {
         }
         CityLoad load = started.add(load(edges));
 
-        Round.Outcome outcome = load.begin(PER_SECOND).finish(PUBLICATIONS);
+        LoadRun.Outcome outcome = load.begin(PER_SECOND).finish(PUBLICATIONS);
 
         Map<Integer, Integer> written = written();
         List<Double> routed = new ArrayList<>();
@@ -77,31 +77,31 @@ class UpgradeIT {
                     new Http(router.port("http")).metrics().getOrDefault("hereabouts_router_publications_total", 0.0));
         }
         System.out.printf(
-                "upgrade: %s, repeats %d, mean fan-out %.2f, publications by schema id %s, by router %s%n",
-                outcome.sums(), outcome.repeats(), outcome.fanOut(), written, routed);
+                "upgrade: %s, duplicates %d, mean fan-out %.2f, publications by schema id %s, by router %s%n",
+                outcome.totals(), outcome.duplicates(), outcome.fanOut(), written, routed);
         outcome.assertComplete();
-        assertThat(outcome.doubtful()).isZero();
+        assertThat(outcome.inDoubt()).isZero();
         assertThat(written).containsOnlyKeys(1, Release.NEW_ID);
         assertThat(written.values()).allMatch(count -> count > PUBLICATIONS / 4);
         assertThat(routed).allMatch(count -> count > PUBLICATIONS / 10.0);
     }
 
-    /** Somebody has copied some of the new files only: who publishes must hear that it fails. */
+    /** Only some of the new files were copied: publishers must get an error. */
     @Test
     void shouldRefusePublicationsWhereAReleaseIsHalfInstalled() throws Exception {
-        ChildProcess edge = edge("half", Release.halfInstalled(folder.resolve("half-installed")));
+        ChildProcess edge = edge("half", Release.halfInstalled(directory.resolve("half-installed")));
         MqttTestClient client = started.add(MqttTestClient.connected(edge.port("mqtt"), "half"));
         Map<Integer, Integer> before = written();
 
-        Ack answer = client.publishAsync("t", 1, "x", city.centralZone()).get(30, TimeUnit.SECONDS);
+        Ack ack = client.publishAsync("t", 1, "x", city.centralZone()).get(30, TimeUnit.SECONDS);
 
-        assertThat(answer).isEqualTo(new Ack(0x80, "internal error"));
+        assertThat(ack).isEqualTo(new Ack(0x80, "internal error"));
         assertThat(written()).isEqualTo(before);
     }
 
     /** How many publications are in Kafka, by schema id. */
     private Map<Integer, Integer> written() throws Exception {
-        return WrittenIds.in(KafkaConnection.to(servers), CityResolver.TOPICS.publications());
+        return SchemaIdCounts.in(KafkaConnection.to(servers), CityResolver.TOPICS.publications());
     }
 
     private ChildProcess edge(String id, Release release) {
@@ -115,7 +115,7 @@ class UpgradeIT {
                         "mqtt.port",
                         "0",
                         "data",
-                        folder.resolve(id).toString()),
+                        directory.resolve(id).toString()),
                 release);
     }
 

@@ -43,16 +43,16 @@ class WillIT {
     private static final long FOREVER = 0xFFFF_FFFFL;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private final Started ofTest = new Started();
     private TwoEdges stack;
     private String topic = "";
-    private List<Mqtt5Publish> heard = new CopyOnWriteArrayList<>();
+    private List<Mqtt5Publish> received = new CopyOnWriteArrayList<>();
 
     @BeforeAll
     void startStack() throws Exception {
-        stack = new TwoEdges(folder);
+        stack = new TwoEdges(directory);
     }
 
     @AfterAll
@@ -63,10 +63,10 @@ class WillIT {
     /** Somebody at the other edge whose neighborhood has the entity in it. */
     @BeforeEach
     void listen(TestInfo test) {
-        stack.line.restore();
+        stack.proxy.restore();
         topic = "wills/" + test.getDisplayName().replaceAll("[^A-Za-z]", "");
-        heard = new CopyOnWriteArrayList<>();
-        MqttTestClient listener = ofTest.add(MqttTestClient.connected(stack.west.port(), "listener", heard::add));
+        received = new CopyOnWriteArrayList<>();
+        MqttTestClient listener = ofTest.add(MqttTestClient.connected(stack.west.port(), "listener", received::add));
         assertThat(listener.subscribeAsync(topic, 2, TwoEdges.neighborhood(), "here")
                         .join())
                 .isEqualTo(Ack.granted(2));
@@ -77,8 +77,8 @@ class WillIT {
         ofTest.close();
     }
 
-    private List<String> heard() {
-        return heard.stream().map(MqttPackets::payload).toList();
+    private List<String> received() {
+        return received.stream().map(MqttPackets::payload).toList();
     }
 
     private Mqtt5WillPublish will(String payload, long delaySeconds) {
@@ -104,15 +104,15 @@ class WillIT {
     }
 
     /** What is published now comes behind what was published before. */
-    private void assertHeardOnly(String... wills) {
+    private void assertReceivedOnly(String... wills) {
         MqttTestClient marker = ofTest.add(MqttTestClient.connected(stack.east.port(), "marker-" + topic.hashCode()));
         assertThat(marker.publishAsync(topic, 1, "marker", TwoEdges.neighbor()).join())
                 .isEqualTo(Ack.SUCCESS);
-        await().atMost(SOON).until(() -> heard().contains("marker"));
-        assertThat(heard())
+        await().atMost(SOON).until(() -> received().contains("marker"));
+        assertThat(received())
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(Stream.of(wills), Stream.of("marker")).toList());
-        heard.clear();
+        received.clear();
     }
 
     /** A plain SUBACK does not wait for routers. */
@@ -121,11 +121,11 @@ class WillIT {
                 .anyMatch(key -> key.contains("I|*|" + topic + "|east"));
     }
 
-    private void assertNoneKept() {
-        await().atMost(SOON).until(() -> keptFor("").isEmpty());
+    private void assertNoWillStored() {
+        await().atMost(SOON).until(() -> storedWills("").isEmpty());
     }
 
-    private List<String> keptFor(String client) {
+    private List<String> storedWills(String client) {
         return CompactedView.of(stack.kafka, TwoEdges.TOPICS.wills()).keySet().stream()
                 .filter(key -> key.contains(client))
                 .toList();
@@ -138,7 +138,7 @@ class WillIT {
         plain.subscribe(topic, MqttQos.AT_LEAST_ONCE);
         await().atMost(SOON).until(() -> hasPlainInterest());
         for (MqttQos qos : MqttQos.values()) {
-            MqttTestClient.create(stack.line.port(), "mourner")
+            MqttTestClient.create(stack.proxy.port(), "mourner")
                     .async()
                     .connect(Mqtt5Connect.builder()
                             .willPublish(Mqtt5WillPublish.builder()
@@ -157,14 +157,12 @@ class WillIT {
                                     .build())
                             .build())
                     .join();
-            assertThat(keptFor("mourner"))
-                    .as("in Kafka when the client hears of it")
-                    .hasSize(1);
+            assertThat(storedWills("mourner")).as("in Kafka before the CONNACK").hasSize(1);
 
-            stack.line.cut();
+            stack.proxy.cut();
 
-            await().atMost(SOON).until(() -> !heard.isEmpty());
-            Mqtt5Publish will = heard.get(0);
+            await().atMost(SOON).until(() -> !received.isEmpty());
+            Mqtt5Publish will = received.get(0);
             assertThat(MqttPackets.payload(will)).isEqualTo("gone");
             assertThat(will.getQos()).isEqualTo(qos);
             assertThat(will.getContentType().orElseThrow()).hasToString("text/plain");
@@ -177,90 +175,90 @@ class WillIT {
                             .toList())
                     .contains("k=1", "k=2", "entity=" + TwoEdges.neighbor(), "neighborhood-id=here")
                     .doesNotContain("publication-id=forged");
-            stack.line.restore();
-            assertHeardOnly("gone");
+            stack.proxy.restore();
+            assertReceivedOnly("gone");
             await().atMost(SOON).until(() -> plain.payloads().contains("marker"));
             assertThat(plain.payloads())
                     .as("once, by the edge, and not by the broker besides")
                     .containsExactlyInAnyOrder("gone", "marker");
             plain.received().clear();
-            assertNoneKept();
+            assertNoWillStored();
         }
     }
 
     @Test
-    void shouldKeepSilentWhenTheClientSaysThatItGoesAndSpeakWhenItWantsThat() {
-        MqttTestClient polite = connect(stack.east.port(), "polite", will("not this", 0), true, 0);
-        polite.disconnect();
-        assertNoneKept();
-        assertHeardOnly();
+    void shouldDiscardTheWillOnNormalDisconnectAndPublishItOnDisconnectWithWill() {
+        MqttTestClient normal = connect(stack.east.port(), "polite", will("not this", 0), true, 0);
+        normal.disconnect();
+        assertNoWillStored();
+        assertReceivedOnly();
 
-        MqttTestClient frank = connect(stack.east.port(), "frank", will("as I said", 0), true, 0);
-        frank.async()
+        MqttTestClient withWill = connect(stack.east.port(), "frank", will("as I said", 0), true, 0);
+        withWill.async()
                 .disconnectWith()
                 .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                 .send()
                 .join();
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard()).containsExactly("as I said"));
-        assertNoneKept();
+        await().atMost(SOON).untilAsserted(() -> assertThat(received()).containsExactly("as I said"));
+        assertNoWillStored();
     }
 
-    /** Nobody closes anything: the edge hears nothing for one and a half keep-alives. */
+    /** The connection stays open: the edge receives nothing for one and a half keep-alive intervals. */
     @Test
     void shouldPublishWhenTheKeepAliveRunsOut() {
-        MqttTestClient silent = MqttTestClient.create(stack.line.port(), "silent");
+        MqttTestClient silent = MqttTestClient.create(stack.proxy.port(), "silent");
         silent.async()
                 .connect(Mqtt5Connect.builder()
                         .keepAlive(1)
                         .willPublish(will("silent", 0))
                         .build())
                 .join();
-        stack.line.blackhole();
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard()).containsExactly("silent"));
-        stack.line.cut();
+        stack.proxy.blackhole();
+        await().atMost(SOON).untilAsserted(() -> assertThat(received()).containsExactly("silent"));
+        stack.proxy.cut();
     }
 
     @Test
     void shouldWaitForTheDelayOrTheEndOfTheSessionAndForgetItWhenTheClientReturns() {
-        connect(stack.line.port(), "returns", will("returned", 3600), true, FOREVER);
-        stack.line.cut();
-        assertThat(keptFor("returns")).as("kept while it waits").hasSize(1);
-        stack.line.restore();
-        MqttTestClient returned = MqttTestClient.create(stack.line.port(), "returns");
+        connect(stack.proxy.port(), "returns", will("returned", 3600), true, FOREVER);
+        stack.proxy.cut();
+        assertThat(storedWills("returns")).as("kept while it waits").hasSize(1);
+        stack.proxy.restore();
+        MqttTestClient returned = MqttTestClient.create(stack.proxy.port(), "returns");
         assertThat(returned.resumeSession(0)).isTrue();
-        assertNoneKept();
-        assertHeardOnly();
+        assertNoWillStored();
+        assertReceivedOnly();
 
         long start = System.nanoTime();
-        connect(stack.line.port(), "delayed", will("after the delay", 2), true, FOREVER);
-        connect(stack.line.port(), "expires", will("with the session", 3600), true, 1);
-        connect(stack.line.port(), "anew", will("before the new one", 3600), true, FOREVER);
-        stack.line.cut();
-        await().atMost(SOON).until(() -> heard().contains("after the delay"));
+        connect(stack.proxy.port(), "delayed", will("after the delay", 2), true, FOREVER);
+        connect(stack.proxy.port(), "expires", will("with the session", 3600), true, 1);
+        connect(stack.proxy.port(), "anew", will("before the new one", 3600), true, FOREVER);
+        stack.proxy.cut();
+        await().atMost(SOON).until(() -> received().contains("after the delay"));
         assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isGreaterThanOrEqualTo(2_000);
-        await().atMost(SOON).until(() -> heard().contains("with the session"));
-        assertThat(heard()).doesNotContain("before the new one");
-        MqttTestClient anew = MqttTestClient.create(stack.east.port(), "anew");
-        anew.connect();
-        await().atMost(SOON).until(() -> heard().contains("before the new one"));
-        anew.disconnect();
-        assertNoneKept();
-        stack.line.restore();
-        assertHeardOnly("after the delay", "with the session", "before the new one");
+        await().atMost(SOON).until(() -> received().contains("with the session"));
+        assertThat(received()).doesNotContain("before the new one");
+        MqttTestClient cleanStart = MqttTestClient.create(stack.east.port(), "anew");
+        cleanStart.connect();
+        await().atMost(SOON).until(() -> received().contains("before the new one"));
+        cleanStart.disconnect();
+        assertNoWillStored();
+        stack.proxy.restore();
+        assertReceivedOnly("after the delay", "with the session", "before the new one");
     }
 
     @Test
     void shouldPublishTheWillOfAConnectionThatIsTakenOver() {
         connect(stack.east.port(), "twin", will("first", 0), true, FOREVER);
         connect(stack.east.port(), "twin", will("second", 3600), false, FOREVER);
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard()).containsExactly("first"));
+        await().atMost(SOON).untilAsserted(() -> assertThat(received()).containsExactly("first"));
         connect(stack.east.port(), "twin", will("third", 3600), false, FOREVER);
-        await().atMost(SOON).until(() -> keptFor("twin").size() == 1);
+        await().atMost(SOON).until(() -> storedWills("twin").size() == 1);
         MqttTestClient last = connect(stack.east.port(), "twin", will("fourth", 0), true, 0);
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard()).containsExactly("first", "third"));
+        await().atMost(SOON).untilAsserted(() -> assertThat(received()).containsExactly("first", "third"));
         last.disconnect();
-        assertNoneKept();
-        assertHeardOnly("first", "third");
+        assertNoWillStored();
+        assertReceivedOnly("first", "third");
     }
 
     @ParameterizedTest
@@ -271,10 +269,10 @@ class WillIT {
 
         MqttTestClient moved = connect(stack.west.port(), id, will("left west", 0), false, 0);
 
-        await().atMost(SOON).until(() -> heard().contains("left east"));
+        await().atMost(SOON).until(() -> received().contains("left east"));
         moved.disconnect();
-        assertNoneKept();
-        assertHeardOnly("left east");
+        assertNoWillStored();
+        assertReceivedOnly("left east");
     }
 
     /** What a client library does that is none of the project's. */
@@ -303,13 +301,13 @@ class WillIT {
                         TwoEdges.neighbor())
                 .inheritIO()
                 .start();
-        await().atMost(SOON).until(() -> keptFor("mosquitto").size() == 1);
+        await().atMost(SOON).until(() -> storedWills("mosquitto").size() == 1);
         await().atMost(SOON)
                 .until(() -> CompactedView.of(stack.kafka, TwoEdges.TOPICS.subscriptions()).keySet().stream()
                         .anyMatch(key -> key.contains("mosquitto")));
         mosquitto.destroyForcibly().waitFor();
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard()).containsExactly("killed"));
-        assertNoneKept();
+        await().atMost(SOON).untilAsserted(() -> assertThat(received()).containsExactly("killed"));
+        assertNoWillStored();
     }
 
     private Mqtt5WillPublish retained(String payload, MqttQos qos) {
@@ -322,7 +320,7 @@ class WillIT {
                 .build();
     }
 
-    /** Whoever comes now is handed just that. */
+    /** A new subscription gets exactly these retained messages. */
     private void assertRetained(String... payloads) {
         await().atMost(SOON).untilAsserted(() -> {
             List<Mqtt5Publish> received = new CopyOnWriteArrayList<>();
@@ -341,18 +339,18 @@ class WillIT {
     @Test
     void shouldRetainAWillThatSaysSoAndClearByAnEmptyOne() {
         for (MqttQos qos : MqttQos.values()) {
-            connect(stack.line.port(), "retains", retained("gone at " + qos, qos), true, 0);
-            stack.line.cut();
-            await().atMost(SOON).until(() -> heard().contains("gone at " + qos));
-            stack.line.restore();
+            connect(stack.proxy.port(), "retains", retained("gone at " + qos, qos), true, 0);
+            stack.proxy.cut();
+            await().atMost(SOON).until(() -> received().contains("gone at " + qos));
+            stack.proxy.restore();
             assertRetained("gone at " + qos);
         }
-        connect(stack.line.port(), "clears", retained("", MqttQos.AT_LEAST_ONCE), true, 0);
-        stack.line.cut();
-        await().atMost(SOON).until(() -> heard().contains(""));
-        stack.line.restore();
+        connect(stack.proxy.port(), "clears", retained("", MqttQos.AT_LEAST_ONCE), true, 0);
+        stack.proxy.cut();
+        await().atMost(SOON).until(() -> received().contains(""));
+        stack.proxy.restore();
         assertNothingRetained();
-        assertNoneKept();
+        assertNoWillStored();
     }
 
     private void assertNothingRetained() {
@@ -366,8 +364,9 @@ class WillIT {
         connect(stops.port(), "connected", will("connected", 0), true, 0);
         connect(stops.port(), "patient", will("patient", 3600), true, FOREVER);
         stops.close();
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard()).containsExactlyInAnyOrder("connected", "patient"));
-        assertNoneKept();
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(received()).containsExactlyInAnyOrder("connected", "patient"));
+        assertNoWillStored();
     }
 
     @Test
@@ -383,15 +382,15 @@ class WillIT {
         returns.kill();
         ChildProcess again = stack.process("returns");
         gone.kill();
-        assertThat(keptFor("of-gone")).hasSize(1);
+        assertThat(storedWills("of-gone")).hasSize(1);
         again.awaitReady();
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard())
+        await().atMost(SOON).untilAsserted(() -> assertThat(received())
                 .containsExactlyInAnyOrder("gone", "gone, retained", "while away"));
         // the resolver's are those of the edge that is gone, and of the other one if its start takes long
         await().atMost(SOON).until(() -> stack.count("hereabouts.resolver.wills") >= wills + 2);
         await().atMost(SOON).until(() -> stack.count("hereabouts.resolver.edges", "outcome", "removed") > removed);
-        assertNoneKept();
+        assertNoWillStored();
         assertRetained("gone, retained");
-        assertHeardOnly("gone", "gone, retained", "while away");
+        assertReceivedOnly("gone", "gone, retained", "while away");
     }
 }

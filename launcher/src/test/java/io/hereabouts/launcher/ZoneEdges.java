@@ -38,18 +38,18 @@ final class ZoneEdges implements AutoCloseable {
 
     private final Started started = new Started();
     private final AtomicInteger clients = new AtomicInteger();
-    private final Path westFolder;
+    private final Path westDirectory;
     private final EmbeddedStack stack;
     private final WorldTarget world;
     private ChildProcess west;
     private int westPort;
 
-    ZoneEdges(Path folder) throws Exception {
-        westFolder = folder.resolve("west");
+    ZoneEdges(Path directory) throws Exception {
+        westDirectory = directory.resolve("west");
         try {
             StackSettings settings = Settings.load(
                     Optional.empty(),
-                    Map.of("data", folder.resolve("all").toString(), "kafka.port", "0", "mqtt.port", "0"),
+                    Map.of("data", directory.resolve("all").toString(), "kafka.port", "0", "mqtt.port", "0"),
                     Map.of());
             stack = started.add(EmbeddedStack.launch(settings, new SimpleMeterRegistry(), entities()));
             world = started.add(WorldTarget.open(settings, stack.wiring()));
@@ -85,7 +85,7 @@ final class ZoneEdges implements AutoCloseable {
                 "edge",
                 Map.of(
                         "data",
-                        westFolder.toString(),
+                        westDirectory.toString(),
                         "edge.id",
                         "west",
                         "mqtt.port",

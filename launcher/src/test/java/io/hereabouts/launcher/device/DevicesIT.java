@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.device.Device.Door;
+import io.hereabouts.launcher.device.Device.Endpoint;
 import io.hereabouts.launcher.device.Device.Message;
-import io.hereabouts.launcher.device.Device.Wish;
+import io.hereabouts.launcher.device.Device.Session;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.settings.Settings;
@@ -85,13 +85,13 @@ class DevicesIT {
     }
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
+    void start(@TempDir Path directory) throws Exception {
         issuer = TokenIssuer.start();
-        edgeKey = EdgeKeystore.make(folder);
+        edgeKey = EdgeKeystore.make(directory);
         near = DescriptorParser.onOneLine(CITY.oneStageDescriptor());
         inside = near().first();
         Path file = Files.writeString(
-                folder.resolve("security.yaml"),
+                directory.resolve("security.yaml"),
                 issuer.jwtSection()
                         + """
                         roles:
@@ -101,7 +101,7 @@ class DevicesIT {
                         """);
         Map<String, String> settings = new HashMap<>(edgeKey.settings());
         settings.putAll(Map.of(
-                "data", folder.resolve("data").toString(),
+                "data", directory.resolve("data").toString(),
                 "kafka.port", "0",
                 "mqtt.listeners", "tls",
                 "mqtt.tls.port", "0",
@@ -124,61 +124,63 @@ class DevicesIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldGetInOrderWhatCameWhileItSlept(Client client) throws Exception {
-        String id = client + "-sleeper";
-        Device sleeper = device(client, id);
-        Wish wish = wish("devices/" + id, 600, null);
-        assertThat(sleeper.listen(door(id), wish)).isZero();
-        sleeper.leave();
+    void shouldGetInOrderWhatWasQueuedWhileItWasOffline(Client client) throws Exception {
+        String id = client + "-offline";
+        Device offline = device(client, id);
+        Session session = session("devices/" + id, 600, null);
+        assertThat(offline.subscribe(endpoint(id), session)).isZero();
+        offline.disconnect();
         Device other = device(client, client + "-other");
         for (int n = 1; n <= 5; n++) {
-            other.publish(door(client + "-other"), message("devices/" + id, String.valueOf(n), false));
+            other.publish(endpoint(client + "-other"), message("devices/" + id, String.valueOf(n), false));
         }
 
-        assertThat(sleeper.listen(door(id), wish)).isZero();
+        assertThat(offline.subscribe(endpoint(id), session)).isZero();
 
-        other.publish(door(client + "-other"), message("devices/" + id, "last", false));
-        await().atMost(SOON).until(() -> sleeper.heard().contains("last"));
-        assertThat(sleeper.heard()).containsExactly("1", "2", "3", "4", "5", "last");
+        other.publish(endpoint(client + "-other"), message("devices/" + id, "last", false));
+        await().atMost(SOON).until(() -> offline.received().contains("last"));
+        assertThat(offline.received()).containsExactly("1", "2", "3", "4", "5", "last");
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldBeToldWhatIsRetained(Client client) throws Exception {
+    void shouldGetRetainedMessages(Client client) throws Exception {
         String id = client + "-late";
         Device other = device(client, client + "-other");
-        other.publish(door(client + "-other"), message("devices/" + id, "before", true));
-        other.publish(door(client + "-other"), message("devices/" + id, "retained", true));
+        other.publish(endpoint(client + "-other"), message("devices/" + id, "before", true));
+        other.publish(endpoint(client + "-other"), message("devices/" + id, "retained", true));
         Device late = device(client, id);
 
-        assertThat(late.listen(door(id), wish("devices/" + id, 0, null))).isZero();
+        assertThat(late.subscribe(endpoint(id), session("devices/" + id, 0, null)))
+                .isZero();
 
-        await().atMost(SOON).until(() -> !late.heard().isEmpty());
-        other.publish(door(client + "-other"), message("devices/" + id, "live", true));
-        await().atMost(SOON).until(() -> late.heard().contains("live"));
-        assertThat(late.heard()).containsExactly("retained (retained)", "live");
+        await().atMost(SOON).until(() -> !late.received().isEmpty());
+        other.publish(endpoint(client + "-other"), message("devices/" + id, "live", true));
+        await().atMost(SOON).until(() -> late.received().contains("live"));
+        assertThat(late.received()).containsExactly("retained (retained)", "live");
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldSpeakItsLastWillWhenItsConnectionIsCut(Client client) throws Exception {
+    void shouldHaveItsWillPublishedWhenItsConnectionIsCut(Client client) throws Exception {
         String id = client + "-lost";
         String topic = "devices/" + id;
         Device listener = device(client, client + "-listener");
-        assertThat(listener.listen(door(client + "-listener"), wish(topic, 0, null)))
+        assertThat(listener.subscribe(endpoint(client + "-listener"), session(topic, 0, null)))
                 .isZero();
-        try (FaultProxy line = FaultProxy.to("localhost", port())) {
+        try (FaultProxy proxy = FaultProxy.to("localhost", port())) {
             Device lost = device(client, id);
-            Door door = new Door(line.port(), edgeKey.certificate().toString(), issuer.token(id, "device"));
-            assertThat(lost.listen(door, wish("devices/none", 0, message(topic, "gone", false))))
+            Endpoint endpoint =
+                    new Endpoint(proxy.port(), edgeKey.certificate().toString(), issuer.token(id, "device"));
+            assertThat(lost.subscribe(endpoint, session("devices/none", 0, message(topic, "gone", false))))
                     .isZero();
-            assertThat(listener.heard()).isEmpty();
+            assertThat(listener.received()).isEmpty();
 
-            line.cut();
+            proxy.cut();
 
-            await().atMost(SOON).until(() -> listener.heard().contains("gone"));
+            await().atMost(SOON).until(() -> listener.received().contains("gone"));
         }
-        assertThat(listener.heard()).containsExactly("gone");
+        assertThat(listener.received()).containsExactly("gone");
     }
 
     @ParameterizedTest
@@ -189,54 +191,54 @@ class DevicesIT {
         for (int n = 0; n < 3; n++) {
             String id = client + "-member-" + n;
             Device member = device(client, id);
-            assertThat(member.listen(door(id), wish("$share/group/" + topic, 0, null)))
+            assertThat(member.subscribe(endpoint(id), session("$share/group/" + topic, 0, null)))
                     .isZero();
             members.add(member);
         }
         Device other = device(client, client + "-other");
         List<String> published = new ArrayList<>();
         for (String entity : near()) {
-            other.publish(door(client + "-other"), new Message(topic, entity, entity, false));
+            other.publish(endpoint(client + "-other"), new Message(topic, entity, entity, false));
             published.add(entity);
         }
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(members.stream().flatMap(m -> m.heard().stream()))
+        await().atMost(SOON).untilAsserted(() -> assertThat(members.stream().flatMap(m -> m.received().stream()))
                 .containsExactlyInAnyOrderElementsOf(published));
     }
 
     /** With Paho, which shows subscription identifiers. */
     @Test
-    void shouldHearAllThatAMessageSaysInOneCopy() throws Exception {
+    void shouldGetAllPropertiesOfAMessageInOneCopy() throws Exception {
         PahoDevice listener = new PahoDevice("all-ears");
         devices.add(listener);
-        assertThat(listener.listen(door("all-ears"), wish("devices/other", 0, null)))
+        assertThat(listener.subscribe(endpoint("all-ears"), session("devices/other", 0, null)))
                 .isZero();
-        listener.listen("devices/says/#", near, 5);
-        listener.listen("devices/+/all", near, 9);
-        MqttProperties says = new MqttProperties();
-        says.setPayloadFormat(true);
-        says.setContentType("text/plain");
-        says.setResponseTopic("devices/answers");
-        says.setCorrelationData(new byte[] {1, 2});
-        says.setMessageExpiryInterval(600L);
-        says.setUserProperties(
+        listener.subscribe("devices/says/#", near, 5);
+        listener.subscribe("devices/+/all", near, 9);
+        MqttProperties properties = new MqttProperties();
+        properties.setPayloadFormat(true);
+        properties.setContentType("text/plain");
+        properties.setResponseTopic("devices/answers");
+        properties.setCorrelationData(new byte[] {1, 2});
+        properties.setMessageExpiryInterval(600L);
+        properties.setUserProperties(
                 List.of(new UserProperty("k", "2"), new UserProperty("entity", inside), new UserProperty("k", "1")));
-        MqttMessage message = new MqttMessage("all".getBytes(StandardCharsets.UTF_8), 1, false, says);
+        MqttMessage message = new MqttMessage("all".getBytes(StandardCharsets.UTF_8), 1, false, properties);
 
-        PahoDevice speaker = new PahoDevice("speaker");
-        speaker.publish(door("speaker"), "devices/says/all", message);
-        speaker.publish(door("speaker"), message("devices/other", "last", false));
+        PahoDevice publisher = new PahoDevice("speaker");
+        publisher.publish(endpoint("speaker"), "devices/says/all", message);
+        publisher.publish(endpoint("speaker"), message("devices/other", "last", false));
 
-        await().atMost(SOON).until(() -> listener.heard().contains("last"));
-        assertThat(listener.heard()).containsExactly("all", "last");
-        MqttProperties heard = listener.messages.get(0).getProperties();
-        assertThat(heard.getSubscriptionIdentifiers()).containsExactlyInAnyOrder(5, 9);
-        assertThat(heard.getPayloadFormat()).isTrue();
-        assertThat(heard.getContentType()).isEqualTo("text/plain");
-        assertThat(heard.getResponseTopic()).isEqualTo("devices/answers");
-        assertThat(heard.getCorrelationData()).containsExactly(1, 2);
-        assertThat(heard.getMessageExpiryInterval()).isBetween(1L, 600L);
-        assertThat(heard.getUserProperties())
+        await().atMost(SOON).until(() -> listener.received().contains("last"));
+        assertThat(listener.received()).containsExactly("all", "last");
+        MqttProperties received = listener.messages.get(0).getProperties();
+        assertThat(received.getSubscriptionIdentifiers()).containsExactlyInAnyOrder(5, 9);
+        assertThat(received.getPayloadFormat()).isTrue();
+        assertThat(received.getContentType()).isEqualTo("text/plain");
+        assertThat(received.getResponseTopic()).isEqualTo("devices/answers");
+        assertThat(received.getCorrelationData()).containsExactly(1, 2);
+        assertThat(received.getMessageExpiryInterval()).isBetween(1L, 600L);
+        assertThat(received.getUserProperties())
                 .filteredOn(p -> p.getKey().equals("k"))
                 .extracting(UserProperty::getValue)
                 .containsExactly("2", "1");
@@ -244,15 +246,15 @@ class DevicesIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldNotGetInWithATokenThatNobodySigned(Client client) throws Exception {
+    void shouldBeRefusedWithAForgedToken(Client client) throws Exception {
         String id = client + "-forger";
         String other = issuer.token("somebody", "device");
-        Door door = new Door(
+        Endpoint endpoint = new Endpoint(
                 port(),
                 edgeKey.certificate().toString(),
                 issuer.token(id, "device").replaceFirst("\\.[^.]*$", other.substring(other.lastIndexOf('.'))));
 
-        assertThat(device(client, id).listen(door, wish("devices/" + id, 0, null)))
+        assertThat(device(client, id).subscribe(endpoint, session("devices/" + id, 0, null)))
                 .isEqualTo(BAD_USER_NAME_OR_PASSWORD);
     }
 
@@ -268,16 +270,16 @@ class DevicesIT {
         return device;
     }
 
-    private Door door(String id) throws Exception {
-        return new Door(port(), edgeKey.certificate().toString(), issuer.token(id, "device"));
+    private Endpoint endpoint(String id) throws Exception {
+        return new Endpoint(port(), edgeKey.certificate().toString(), issuer.token(id, "device"));
     }
 
     private int port() {
         return stack.mqttPorts().get(MqttListener.TLS);
     }
 
-    private Wish wish(String topicFilter, int expirySeconds, @Nullable Message will) {
-        return new Wish(topicFilter, near, expirySeconds, will);
+    private Session session(String topicFilter, int expirySeconds, @Nullable Message will) {
+        return new Session(topicFilter, near, expirySeconds, will);
     }
 
     private Message message(String topic, String payload, boolean retain) {

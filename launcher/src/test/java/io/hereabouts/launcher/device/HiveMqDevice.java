@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class HiveMqDevice implements Device {
 
     private final String id;
-    private final List<String> heard = new CopyOnWriteArrayList<>();
+    private final List<String> received = new CopyOnWriteArrayList<>();
     private @Nullable Mqtt5BlockingClient listener;
 
     HiveMqDevice(String id) {
@@ -30,17 +30,17 @@ final class HiveMqDevice implements Device {
     }
 
     @Override
-    public int listen(Door door, Wish wish) throws Exception {
-        Mqtt5BlockingClient client = client(door, id);
+    public int subscribe(Endpoint endpoint, Session session) throws Exception {
+        Mqtt5BlockingClient client = client(endpoint, id);
         client.toAsync()
                 .publishes(
                         MqttGlobalPublishFilter.ALL,
-                        p -> heard.add(
+                        p -> received.add(
                                 Device.shown(new String(p.getPayloadAsBytes(), StandardCharsets.UTF_8), p.isRetain())));
         Mqtt5ConnectBuilder connect = Mqtt5Connect.builder()
-                .cleanStart(wish.expirySeconds() == 0)
-                .sessionExpiryInterval(wish.expirySeconds());
-        Message will = wish.will();
+                .cleanStart(session.expirySeconds() == 0)
+                .sessionExpiryInterval(session.expirySeconds());
+        Message will = session.will();
         if (will != null) {
             connect = connect.willPublish(publish(will));
         }
@@ -51,9 +51,9 @@ final class HiveMqDevice implements Device {
         }
         listener = client;
         assertThat(client.subscribe(Mqtt5Subscribe.builder()
-                                .topicFilter(wish.topicFilter())
+                                .topicFilter(session.topicFilter())
                                 .qos(MqttQos.AT_LEAST_ONCE)
-                                .userProperties(property("neighborhood", wish.neighborhood()))
+                                .userProperties(property("neighborhood", session.neighborhood()))
                                 .build())
                         .getReasonCodes())
                 .allMatch(code -> code.getCode() == 1);
@@ -61,12 +61,12 @@ final class HiveMqDevice implements Device {
     }
 
     @Override
-    public List<String> heard() {
-        return heard;
+    public List<String> received() {
+        return received;
     }
 
     @Override
-    public void leave() {
+    public void disconnect() {
         Mqtt5BlockingClient client = listener;
         if (client != null) {
             client.disconnect();
@@ -74,24 +74,24 @@ final class HiveMqDevice implements Device {
     }
 
     @Override
-    public void publish(Door door, Message message) throws Exception {
-        Mqtt5BlockingClient client = client(door, id + "-publishes");
+    public void publish(Endpoint endpoint, Message message) throws Exception {
+        Mqtt5BlockingClient client = client(endpoint, id + "-publishes");
         client.connect();
         client.publish(publish(message));
         client.disconnect();
     }
 
-    private Mqtt5BlockingClient client(Door door, String client) throws Exception {
+    private Mqtt5BlockingClient client(Endpoint endpoint, String client) throws Exception {
         return Mqtt5Client.builder()
                 .identifier(client)
                 .serverHost("localhost")
-                .serverPort(door.port())
+                .serverPort(endpoint.port())
                 .sslConfig(MqttClientSslConfig.builder()
-                        .trustManagerFactory(Trust.in(door.certificate()).managers())
+                        .trustManagerFactory(Trust.in(endpoint.certificate()).managers())
                         .build())
                 .simpleAuth()
                 .username(id)
-                .password(door.token().getBytes(StandardCharsets.UTF_8))
+                .password(endpoint.token().getBytes(StandardCharsets.UTF_8))
                 .applySimpleAuth()
                 .buildBlocking();
     }

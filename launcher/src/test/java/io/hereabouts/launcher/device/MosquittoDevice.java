@@ -25,7 +25,7 @@ final class MosquittoDevice implements Device {
     private static final Pattern SUBACK = Pattern.compile("Subscribed \\(mid: \\d+\\): (\\d+).*");
 
     private final String id;
-    private final List<String> heard = new CopyOnWriteArrayList<>();
+    private final List<String> received = new CopyOnWriteArrayList<>();
     private @Nullable Process process;
 
     MosquittoDevice(String id) {
@@ -33,15 +33,15 @@ final class MosquittoDevice implements Device {
     }
 
     @Override
-    public int listen(Door door, Wish wish) throws Exception {
+    public int subscribe(Endpoint endpoint, Session session) throws Exception {
         List<String> command = new ArrayList<>(List.of("stdbuf", "-oL", "mosquitto_sub"));
-        command.addAll(connection(door, id));
-        command.addAll(List.of("-t", wish.topicFilter(), "-d", "-F", "got %r %p"));
-        command.addAll(List.of("-D", "subscribe", "user-property", "neighborhood", wish.neighborhood()));
-        if (wish.expirySeconds() > 0) {
-            command.addAll(List.of("-c", "-x", String.valueOf(wish.expirySeconds())));
+        command.addAll(connection(endpoint, id));
+        command.addAll(List.of("-t", session.topicFilter(), "-d", "-F", "got %r %p"));
+        command.addAll(List.of("-D", "subscribe", "user-property", "neighborhood", session.neighborhood()));
+        if (session.expirySeconds() > 0) {
+            command.addAll(List.of("-c", "-x", String.valueOf(session.expirySeconds())));
         }
-        Message will = wish.will();
+        Message will = session.will();
         if (will != null) {
             command.addAll(List.of("--will-topic", will.topic(), "--will-payload", will.payload(), "--will-qos", "1"));
             command.addAll(List.of("-D", "will", "user-property", "entity", will.entity()));
@@ -69,7 +69,7 @@ final class MosquittoDevice implements Device {
                 Matcher connected = CONNACK.matcher(line);
                 Matcher subscribed = SUBACK.matcher(line);
                 if (got.matches()) {
-                    heard.add(Device.shown(got.group(2), got.group(1).equals("1")));
+                    received.add(Device.shown(got.group(2), got.group(1).equals("1")));
                 } else if (connected.matches()) {
                     connack.complete(Integer.valueOf(connected.group(1)));
                 } else if (subscribed.matches()) {
@@ -85,12 +85,12 @@ final class MosquittoDevice implements Device {
     }
 
     @Override
-    public List<String> heard() {
-        return heard;
+    public List<String> received() {
+        return received;
     }
 
     @Override
-    public void leave() throws Exception {
+    public void disconnect() throws Exception {
         Process running = process;
         if (running != null) {
             running.destroy();
@@ -99,9 +99,9 @@ final class MosquittoDevice implements Device {
     }
 
     @Override
-    public void publish(Door door, Message message) throws Exception {
+    public void publish(Endpoint endpoint, Message message) throws Exception {
         List<String> command = new ArrayList<>(List.of("mosquitto_pub"));
-        command.addAll(connection(door, id + "-publishes"));
+        command.addAll(connection(endpoint, id + "-publishes"));
         command.addAll(List.of("-t", message.topic(), "-m", message.payload()));
         command.addAll(List.of("-D", "publish", "user-property", "entity", message.entity()));
         if (message.retain()) {
@@ -110,27 +110,27 @@ final class MosquittoDevice implements Device {
         Process pub = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(pub.getInputStream(), StandardCharsets.UTF_8))) {
-            List<String> said = lines.lines().toList();
-            assertThat(pub.waitFor()).as(String.join("\n", said)).isZero();
+            List<String> output = lines.lines().toList();
+            assertThat(pub.waitFor()).as(String.join("\n", output)).isZero();
         }
     }
 
-    private List<String> connection(Door door, String client) {
+    private List<String> connection(Endpoint endpoint, String client) {
         return List.of(
                 "-V",
                 "5",
                 "-h",
                 "localhost",
                 "-p",
-                String.valueOf(door.port()),
+                String.valueOf(endpoint.port()),
                 "--cafile",
-                door.certificate(),
+                endpoint.certificate(),
                 "-i",
                 client,
                 "-u",
                 id,
                 "-P",
-                door.token(),
+                endpoint.token(),
                 "-q",
                 "1");
     }

@@ -20,7 +20,7 @@ final class MqttJsDevice implements Device {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String id;
-    private final List<String> heard = new CopyOnWriteArrayList<>();
+    private final List<String> received = new CopyOnWriteArrayList<>();
     private final BlockingQueue<JsonNode> answers = new LinkedBlockingQueue<>();
     private final Process node;
     private final BufferedWriter commands;
@@ -39,12 +39,12 @@ final class MqttJsDevice implements Device {
     private void read() {
         try (BufferedReader lines = node.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                JsonNode said = JSON.readTree(line);
-                if (said.has("payload")) {
-                    heard.add(Device.shown(
-                            said.get("payload").asText(), said.get("retain").asBoolean()));
+                JsonNode event = JSON.readTree(line);
+                if (event.has("payload")) {
+                    received.add(Device.shown(
+                            event.get("payload").asText(), event.get("retain").asBoolean()));
                 } else {
-                    answers.add(said);
+                    answers.add(event);
                 }
             }
         } catch (IOException e) {
@@ -53,28 +53,30 @@ final class MqttJsDevice implements Device {
     }
 
     @Override
-    public int listen(Door door, Wish wish) throws Exception {
-        return ask("listen", door, JSON.valueToTree(wish)).path("connack").asInt(-1);
+    public int subscribe(Endpoint endpoint, Session session) throws Exception {
+        return ask("subscribe", endpoint, JSON.valueToTree(session))
+                .path("connack")
+                .asInt(-1);
     }
 
     @Override
-    public List<String> heard() {
-        return heard;
+    public List<String> received() {
+        return received;
     }
 
     @Override
-    public void leave() throws Exception {
-        ask(JSON.createObjectNode().put("do", "leave"));
+    public void disconnect() throws Exception {
+        ask(JSON.createObjectNode().put("do", "disconnect"));
     }
 
     @Override
-    public void publish(Door door, Message message) throws Exception {
-        ask("publish", door, JSON.valueToTree(message));
+    public void publish(Endpoint endpoint, Message message) throws Exception {
+        ask("publish", endpoint, JSON.valueToTree(message));
     }
 
-    private JsonNode ask(String what, Door door, JsonNode with) throws Exception {
+    private JsonNode ask(String what, Endpoint endpoint, JsonNode with) throws Exception {
         ObjectNode command = JSON.createObjectNode().put("do", what).put("id", id);
-        command.set("door", JSON.valueToTree(door));
+        command.set("endpoint", JSON.valueToTree(endpoint));
         command.set("with", with);
         return ask(command);
     }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class PahoDevice implements Device {
 
     private final String id;
-    private final List<String> heard = new CopyOnWriteArrayList<>();
-    /** What {@link #heard} is short for. */
+    private final List<String> received = new CopyOnWriteArrayList<>();
+    /** What {@link #received} is short for. */
     final List<MqttMessage> messages = new CopyOnWriteArrayList<>();
 
     private @Nullable MqttAsyncClient listener;
@@ -34,29 +34,29 @@ final class PahoDevice implements Device {
     }
 
     @Override
-    public int listen(Door door, Wish wish) throws Exception {
-        MqttConnectionOptions options = options(door);
-        options.setCleanStart(wish.expirySeconds() == 0);
-        options.setSessionExpiryInterval((long) wish.expirySeconds());
-        Message will = wish.will();
+    public int subscribe(Endpoint endpoint, Session session) throws Exception {
+        MqttConnectionOptions options = options(endpoint);
+        options.setCleanStart(session.expirySeconds() == 0);
+        options.setSessionExpiryInterval((long) session.expirySeconds());
+        Message will = session.will();
         if (will != null) {
             options.setWill(will.topic(), message(will));
             options.setWillMessageProperties(properties("entity", will.entity()));
         }
-        MqttAsyncClient client = client(door, id);
+        MqttAsyncClient client = client(endpoint, id);
         listener = client;
-        client.setCallback(new Hearing());
+        client.setCallback(new Callback());
         try {
             client.connect(options).waitForCompletion();
         } catch (MqttException e) {
             return e.getReasonCode();
         }
-        subscribe(client, wish.topicFilter(), properties("neighborhood", wish.neighborhood()));
+        subscribe(client, session.topicFilter(), properties("neighborhood", session.neighborhood()));
         return 0;
     }
 
     /** One more subscription, with an identifier. */
-    void listen(String topicFilter, String neighborhood, int identifier) throws MqttException {
+    void subscribe(String topicFilter, String neighborhood, int identifier) throws MqttException {
         MqttProperties properties = properties("neighborhood", neighborhood);
         properties.setSubscriptionIdentifier(identifier);
         subscribe(Objects.requireNonNull(listener), topicFilter, properties);
@@ -71,12 +71,12 @@ final class PahoDevice implements Device {
     }
 
     @Override
-    public List<String> heard() {
-        return heard;
+    public List<String> received() {
+        return received;
     }
 
     @Override
-    public void leave() throws Exception {
+    public void disconnect() throws Exception {
         MqttAsyncClient client = listener;
         if (client != null) {
             client.disconnect().waitForCompletion();
@@ -84,30 +84,30 @@ final class PahoDevice implements Device {
     }
 
     @Override
-    public void publish(Door door, Message message) throws Exception {
+    public void publish(Endpoint endpoint, Message message) throws Exception {
         MqttMessage publish = message(message);
         publish.setRetained(message.retain());
         publish.setProperties(properties("entity", message.entity()));
-        publish(door, message.topic(), publish);
+        publish(endpoint, message.topic(), publish);
     }
 
-    void publish(Door door, String topic, MqttMessage message) throws Exception {
-        MqttAsyncClient client = client(door, id + "-publishes");
-        client.connect(options(door)).waitForCompletion();
+    void publish(Endpoint endpoint, String topic, MqttMessage message) throws Exception {
+        MqttAsyncClient client = client(endpoint, id + "-publishes");
+        client.connect(options(endpoint)).waitForCompletion();
         client.publish(topic, message).waitForCompletion();
         client.disconnect().waitForCompletion();
         client.close();
     }
 
-    private static MqttAsyncClient client(Door door, String client) throws MqttException {
-        return new MqttAsyncClient("ssl://localhost:" + door.port(), client, new MemoryPersistence());
+    private static MqttAsyncClient client(Endpoint endpoint, String client) throws MqttException {
+        return new MqttAsyncClient("ssl://localhost:" + endpoint.port(), client, new MemoryPersistence());
     }
 
-    private MqttConnectionOptions options(Door door) throws Exception {
+    private MqttConnectionOptions options(Endpoint endpoint) throws Exception {
         MqttConnectionOptions options = new MqttConnectionOptions();
-        options.setSocketFactory(Trust.in(door.certificate()).context().getSocketFactory());
+        options.setSocketFactory(Trust.in(endpoint.certificate()).context().getSocketFactory());
         options.setUserName(id);
-        options.setPassword(door.token().getBytes(StandardCharsets.UTF_8));
+        options.setPassword(endpoint.token().getBytes(StandardCharsets.UTF_8));
         return options;
     }
 
@@ -137,11 +137,11 @@ final class PahoDevice implements Device {
     }
 
     /** Takes what comes and is not interested in anything else. */
-    private final class Hearing implements MqttCallback {
+    private final class Callback implements MqttCallback {
         @Override
         public void messageArrived(String topic, MqttMessage message) {
             messages.add(message);
-            heard.add(Device.shown(new String(message.getPayload(), StandardCharsets.UTF_8), message.isRetained()));
+            received.add(Device.shown(new String(message.getPayload(), StandardCharsets.UTF_8), message.isRetained()));
         }
 
         @Override

@@ -21,9 +21,9 @@ class GenerationAdminIT {
     private static final String GROUP = "late";
 
     @Test
-    void shouldNotWaitForAMemberWhoseKafkaTopicsAreGone(@TempDir Path folder) throws Exception {
+    void shouldNotWaitForAMemberWhoseKafkaTopicsAreGone(@TempDir Path directory) throws Exception {
         TopicCatalogue topics = TopicCatalogue.withPartitions(1);
-        try (EmbeddedKafka broker = EmbeddedKafka.launch(folder, 0)) {
+        try (EmbeddedKafka broker = EmbeddedKafka.launch(directory, 0)) {
             KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
             try (TopicAdmin creator = new TopicAdmin(kafka, topics)) {
                 creator.create(topics.ofGeneration());

@@ -57,7 +57,7 @@ class BenchmarksIT {
             String little = "e2e publish --rate 200 --seconds 1 --warm-up 0 --rounds 2 --window 20 --payload 64"
                     + " --subscribers 2 --entities 10";
             try (Busy others = new Busy(stack.mqttPort())) {
-                assertThat(others.client.getState().isConnected()).isTrue();
+                assertThat(others.client.isConnected()).isTrue();
                 assertThatThrownBy(() -> Benchmarks.run(little, stack.options()))
                         .isInstanceOf(MeasurementException.class)
                         .hasMessageContaining("others use this stack");

@@ -60,16 +60,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A running stack gets more partitions, whatever the command that does it is killed at. */
 @Tag("chaos")
-class GrowthIT {
+class PartitionExpansionIT {
 
     /** From one on; the long form is {@code 3,12,64}. */
     private static final List<Integer> PARTITIONS = Arrays.stream(
-                    System.getProperty("hereabouts.growth.partitions", "3").split(","))
+                    System.getProperty("hereabouts.expansion.partitions", "3").split(","))
             .map(Integer::valueOf)
             .toList();
 
     /** A router that was only starting when its topics were deleted tries for a minute to commit. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final Set<String> NEXT_GROUPS = Set.of("hereabouts.router.g2", "hereabouts.resolver.g2");
 
@@ -78,7 +78,7 @@ class GrowthIT {
                     + "\"distance\":2000}}]}";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final SeededCity city = SeededCity.generate(5, 4);
     private final List<String> detectors = city.entities().stream()
@@ -87,21 +87,21 @@ class GrowthIT {
             .toList();
     private final Random random = new Random(5);
 
-    /** The command is gone, from one moment to the next. */
+    /** Simulates a SIGKILL to the command. */
     private static final class Killed extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    /** Exactly once here; at least once is {@link BooksIT}'s. */
+    /** Exactly once here; at least once is {@link DeliveryAccountingIT}'s. */
     @Test
-    void shouldLoseNothingAndKeepEverySubackTrueWhileItGrows() throws Exception {
+    void shouldLoseNothingAndKeepSubackMeansActiveDuringExpansion() throws Exception {
         Map<String, String> exactlyOnce =
                 Map.of("router.guarantee", "exactly_once_v2", "router.commit-interval", "200ms");
         try (EmbeddedStack stack = launch(exactlyOnce);
                 Load load = new Load(stack.mqttPort());
                 Subacks subacks = new Subacks(stack.mqttPort())) {
             for (int partitions : PARTITIONS) {
-                int kills = growWithKills(stack, partitions);
+                int kills = expandWithKills(stack, partitions);
                 System.out.println(partitions + " partitions after " + kills + " kills, " + load.sent.get()
                         + " published, " + subacks.rounds.get() + " subscriptions");
             }
@@ -119,35 +119,35 @@ class GrowthIT {
     }
 
     @Test
-    void shouldRefuseAndTakeBack() throws Exception {
+    void shouldRefuseInvalidExpansionsAndAbort() throws Exception {
         try (EmbeddedStack stack = launch(Map.of("topics.partitions", "2"));
                 Load load = new Load(stack.mqttPort())) {
-            assertRefused(stack, growth -> growth.to(1), "they can only become more, expected more than 2");
+            assertRefused(stack, expansion -> expansion.to(1), "they can only become more, expected more than 2");
             assertRefused(stack, PartitionExpansion::abort, "nothing grows");
-            killAt(stack, "made", growth -> growth.to(5));
-            assertRefused(stack, growth -> growth.to(4), "a growth to 5 partitions is under way");
-            await().atMost(PATIENCE).until(() -> groups(stack).containsAll(NEXT_GROUPS));
+            killAt(stack, "made", expansion -> expansion.to(5));
+            assertRefused(stack, expansion -> expansion.to(4), "a growth to 5 partitions is under way");
+            await().atMost(TIMEOUT).until(() -> groups(stack).containsAll(NEXT_GROUPS));
             killAt(stack, "took", PartitionExpansion::abort);
             killAt(stack, "removed", PartitionExpansion::abort);
-            try (PartitionExpansion growth = growth(stack, line -> {})) {
-                growth.abort();
+            try (PartitionExpansion expansion = expansion(stack, line -> {})) {
+                expansion.abort();
             }
             assertThat(groups(stack)).doesNotContainAnyElementsOf(NEXT_GROUPS);
             assertRefused(stack, PartitionExpansion::abort, "nothing grows");
             assertThat(now(stack).all()).containsExactly(Generation.first(2));
 
-            killAt(stack, "takes no more writes", growth -> growth.to(3));
+            killAt(stack, "takes no more writes", expansion -> expansion.to(3));
             assertRefused(stack, PartitionExpansion::abort, "it can only be finished, with --partitions 3");
             assertThatThrownBy(() -> write(stack, "hereabouts.publications"))
-                    .as("who has not heard of it is told")
+                    .as("a producer that still writes to the old generation is refused")
                     .isInstanceOf(ExecutionException.class)
                     .hasCauseInstanceOf(RecordTooLargeException.class);
-            killAt(stack, "takes over", growth -> growth.to(3));
+            killAt(stack, "takes over", expansion -> expansion.to(3));
             // more than it was to be: what is left of the first generation goes all the same
-            killAt(stack, "removed", growth -> growth.to(4));
-            try (PartitionExpansion growth = growth(stack, line -> {})) {
-                growth.to(4);
-                growth.to(4);
+            killAt(stack, "removed", expansion -> expansion.to(4));
+            try (PartitionExpansion expansion = expansion(stack, line -> {})) {
+                expansion.to(4);
+                expansion.to(4);
             }
             assertThat(now(stack)).isEqualTo(Generations.only(new Generation(4, 4)));
             assertThat(groups(stack))
@@ -166,31 +166,31 @@ class GrowthIT {
 
     private EmbeddedStack launch(Map<String, String> more) throws Exception {
         Map<String, String> settings = new HashMap<>(
-                Map.of("data", folder.toString(), "kafka.port", "0", "mqtt.port", "0", "topics.partitions", "1"));
+                Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0", "topics.partitions", "1"));
         settings.putAll(more);
         StackSettings all = Settings.load(Optional.empty(), settings, Map.of());
         return EmbeddedStack.launch(all, new SimpleMeterRegistry(), city.entities());
     }
 
-    private static PartitionExpansion growth(EmbeddedStack stack, Consumer<String> progress) {
-        return new PartitionExpansion(stack.wiring(), Set.of(), PATIENCE, progress);
+    private static PartitionExpansion expansion(EmbeddedStack stack, Consumer<String> progress) {
+        return new PartitionExpansion(stack.wiring(), Set.of(), TIMEOUT, progress);
     }
 
     private static Generations now(EmbeddedStack stack) throws Exception {
-        try (PartitionExpansion growth = growth(stack, line -> {})) {
-            return growth.now();
+        try (PartitionExpansion expansion = expansion(stack, line -> {})) {
+            return expansion.now();
         }
     }
 
     /** How often it was killed. */
-    private int growWithKills(EmbeddedStack stack, int partitions) throws Exception {
+    private int expandWithKills(EmbeddedStack stack, int partitions) throws Exception {
         for (int kills = 0; ; kills++) {
-            try (PartitionExpansion growth = growth(stack, line -> {
+            try (PartitionExpansion expansion = expansion(stack, line -> {
                 if (random.nextBoolean()) {
                     throw new Killed();
                 }
             })) {
-                growth.to(partitions);
+                expansion.to(partitions);
                 return kills;
             } catch (Killed e) {
                 // somebody runs the command again
@@ -208,24 +208,24 @@ class GrowthIT {
 
     private static void killAt(EmbeddedStack stack, String step, Attempt attempt) {
         assertThatThrownBy(() -> {
-                    try (PartitionExpansion growth = growth(stack, line -> {
+                    try (PartitionExpansion expansion = expansion(stack, line -> {
                         if (line.contains(step)) {
                             throw new Killed();
                         }
                     })) {
-                        attempt.with(growth);
+                        attempt.with(expansion);
                     }
                 })
                 .isInstanceOf(Killed.class);
     }
 
     private interface Attempt {
-        void with(PartitionExpansion growth) throws Exception;
+        void with(PartitionExpansion expansion) throws Exception;
     }
 
     private static void assertRefused(EmbeddedStack stack, Attempt attempt, String why) {
-        try (PartitionExpansion growth = growth(stack, line -> {})) {
-            assertThatThrownBy(() -> attempt.with(growth))
+        try (PartitionExpansion expansion = expansion(stack, line -> {})) {
+            assertThatThrownBy(() -> attempt.with(expansion))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining(why);
         }
@@ -245,7 +245,7 @@ class GrowthIT {
         final AtomicInteger sent = new AtomicInteger();
         private final AtomicInteger delivered = new AtomicInteger();
         private final AtomicInteger expected = new AtomicInteger();
-        private final AtomicBoolean over = new AtomicBoolean();
+        private final AtomicBoolean stopped = new AtomicBoolean();
         private final NoDuplicateDelivery duplicates = NoDuplicateDelivery.strict();
         private final Guarantees guarantees;
         private final Oracle oracle;
@@ -272,9 +272,9 @@ class GrowthIT {
             for (String id : List.of("member-1", "member-2")) {
                 MqttTestClient member = MqttTestClient.connected(port, id, p -> shared.add(MqttPackets.payload(p)));
                 clients.add(member);
-                Ack answer = member.subscribeAsync("$share/g/load/#", 1, ZONE_DESCRIPTOR, "n")
+                Ack ack = member.subscribeAsync("$share/g/load/#", 1, ZONE_DESCRIPTOR, "n")
                         .join();
-                assertThat(answer).isEqualTo(Ack.granted(1));
+                assertThat(ack).isEqualTo(Ack.granted(1));
             }
             MqttTestClient publisher = client(port, "publisher");
             awaitPlain(publisher);
@@ -290,7 +290,7 @@ class GrowthIT {
         /** The SUBACK of a plain subscription does not wait for the router. */
         private void awaitPlain(MqttTestClient publisher) {
             AtomicInteger probes = new AtomicInteger();
-            await().atMost(PATIENCE).until(() -> {
+            await().atMost(TIMEOUT).until(() -> {
                 publisher
                         .publishAsync("load/probe", 1, "probe-" + probes.incrementAndGet(), "detector/nowhere")
                         .join();
@@ -320,7 +320,7 @@ class GrowthIT {
             List<CompletableFuture<?>> acknowledged = new ArrayList<>();
             long interval = TimeUnit.SECONDS.toNanos(1) / 500;
             long start = System.nanoTime();
-            for (int n = 0; !over.get() || n < 500; n++) {
+            for (int n = 0; !stopped.get() || n < 500; n++) {
                 LockSupport.parkNanos(start + n * interval - System.nanoTime());
                 String id = String.valueOf(n);
                 String entity = detectors.get(choice.nextInt(detectors.size()));
@@ -331,8 +331,8 @@ class GrowthIT {
                     near.add(id);
                 }
                 guarantees.publishing(publication);
-                acknowledged.add(publisher.publishAsync("load/x", 1, id, entity).thenAccept(answer -> {
-                    assertThat(answer.code()).isZero();
+                acknowledged.add(publisher.publishAsync("load/x", 1, id, entity).thenAccept(ack -> {
+                    assertThat(ack.code()).isZero();
                     guarantees.acknowledged(id);
                 }));
                 sent.incrementAndGet();
@@ -341,13 +341,13 @@ class GrowthIT {
         }
 
         void verify() throws Exception {
-            over.set(true);
+            stopped.set(true);
             publishing.get(1, TimeUnit.MINUTES);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(delivered).hasValueGreaterThanOrEqualTo(expected.get()));
             guarantees.verify();
             assertThat(duplicates.count()).isZero();
-            await().atMost(PATIENCE).until(() -> shared.size() >= near.size());
+            await().atMost(TIMEOUT).until(() -> shared.size() >= near.size());
             assertThat(shared.stream().sorted().toList())
                     .as("each to one member of the group")
                     .isEqualTo(near.stream().sorted().toList());
@@ -355,7 +355,7 @@ class GrowthIT {
 
         @Override
         public void close() {
-            over.set(true);
+            stopped.set(true);
             clients.forEach(MqttTestClient::close);
         }
     }
@@ -366,7 +366,7 @@ class GrowthIT {
         final AtomicInteger rounds = new AtomicInteger();
         private final List<String> problems = Collections.synchronizedList(new ArrayList<>());
         private final Set<String> arrived = ConcurrentHashMap.newKeySet();
-        private final AtomicBoolean over = new AtomicBoolean();
+        private final AtomicBoolean stopped = new AtomicBoolean();
         private final MqttTestClient client;
         private final CompletableFuture<Void> subscribing;
 
@@ -376,15 +376,14 @@ class GrowthIT {
         }
 
         private void run() {
-            while (!over.get()) {
+            while (!stopped.get()) {
                 String n = "n" + rounds.incrementAndGet();
                 String entity = detectors.get(rounds.get() % detectors.size());
                 String descriptor = "{\"stages\":[{\"references\":[\"" + entity + "\"],\"categories\":[\"detector\"],"
                         + "\"where\":{\"relation\":\"dwithin\",\"distance\":" + (5_000 + rounds.get()) + "}}]}";
-                Ack answer =
-                        client.subscribeAsync("suback/" + n, 1, descriptor, n).join();
-                if (answer.refused()) {
-                    problems.add(n + " refused: " + answer);
+                Ack ack = client.subscribeAsync("suback/" + n, 1, descriptor, n).join();
+                if (ack.refused()) {
+                    problems.add(n + " refused: " + ack);
                     continue;
                 }
                 String other = detectors.get((rounds.get() + 1) % detectors.size());
@@ -406,16 +405,16 @@ class GrowthIT {
         }
 
         void verify() throws Exception {
-            over.set(true);
+            stopped.set(true);
             subscribing.get(1, TimeUnit.MINUTES);
             assertThat(problems).isEmpty();
-            // each growth met some
+            // each partition expansion met some
             assertThat(rounds).hasValueGreaterThan(2);
         }
 
         @Override
         public void close() {
-            over.set(true);
+            stopped.set(true);
             client.close();
         }
     }

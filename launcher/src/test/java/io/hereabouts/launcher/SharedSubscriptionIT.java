@@ -34,14 +34,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Shared subscriptions with a neighborhood, of real clients on two edges and more. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class SharedIT {
+class SharedSubscriptionIT {
 
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int PER_SECOND = 250;
     private static final List<String> ENTITIES = GroupMember.entities();
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private TwoEdges stack;
     private Started clients = new Started();
@@ -50,7 +50,7 @@ class SharedIT {
 
     @BeforeAll
     void startStack() throws Exception {
-        stack = new TwoEdges(folder);
+        stack = new TwoEdges(directory);
     }
 
     @AfterAll
@@ -76,15 +76,15 @@ class SharedIT {
 
     /** At a steady rate, in turn about all entities; returns when all are acknowledged. */
     private void publish(String topic, int count) {
-        List<CompletableFuture<Ack>> answers = new ArrayList<>();
+        List<CompletableFuture<Ack>> acks = new ArrayList<>();
         long next = System.nanoTime();
         for (int i = 0; i < count; i++, sent++) {
             String entity = ENTITIES.get(sent % ENTITIES.size());
-            answers.add(publisher.publishAsync(topic, 1, String.valueOf(sent), entity));
+            acks.add(publisher.publishAsync(topic, 1, String.valueOf(sent), entity));
             next += TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
             LockSupport.parkNanos(next - System.nanoTime());
         }
-        answers.forEach(answer -> assertThat(answer.join()).isEqualTo(Ack.SUCCESS));
+        acks.forEach(ack -> assertThat(ack.join()).isEqualTo(Ack.SUCCESS));
     }
 
     private void assertNothingMissing(String neighborhoodId, List<GroupMember> members) {
@@ -121,13 +121,13 @@ class SharedIT {
         assertNothingMissing("shared", all);
         assertThat(all).allSatisfy(m -> assertThat(m.numbers("shared")).hasSizeGreaterThan(20));
         Set<Integer> leavers = new HashSet<>(west2.numbers("shared"));
-        assertThat(GroupMember.repeated("shared", all))
+        assertThat(GroupMember.duplicates("shared", all))
                 .as("what a member that disconnected had not acknowledged")
                 .hasSizeLessThan(20)
                 .allMatch(leavers::contains);
         int disorder = all.stream().mapToInt(m -> m.outOfOrder("shared")).sum();
         assertThat(disorder)
-                .as("only what was handed on may come behind later ones")
+                .as("only what was rerouted may come behind later ones")
                 .isLessThanOrEqualTo((int) (stack.count("hereabouts.edge.handed.on", "to", "edge") - before));
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(west1.numbers("own")).hasSize(sent));
@@ -146,16 +146,16 @@ class SharedIT {
                     .subscribe("$share/g/last", 1, GroupMember.ELSEWHERE, "shared");
             all.add(leaves);
             publish("last", 60);
-            boolean politely = round % 2 == 0;
+            boolean unsubscribes = round % 2 == 0;
             CompletableFuture<Void> ends = CompletableFuture.runAsync(
-                    politely ? () -> leaves.unsubscribe("$share/g/last") : leaves::disconnect);
+                    unsubscribes ? () -> leaves.unsubscribe("$share/g/last") : leaves::disconnect);
             publish("last", 60);
             ends.join();
             assertThat(leaves.numbers("shared")).isNotEmpty();
         }
         assertNothingMissing("shared", all);
         all.subList(1, all.size()).forEach(m -> leavers.addAll(m.numbers("shared")));
-        assertThat(GroupMember.repeated("shared", all)).hasSizeLessThan(20).allMatch(leavers::contains);
+        assertThat(GroupMember.duplicates("shared", all)).hasSizeLessThan(20).allMatch(leavers::contains);
     }
 
     /** On its edge the client that returns is the member that it was, on another one it is a new member. */
@@ -181,7 +181,7 @@ class SharedIT {
         assertThat(all).allSatisfy(m -> assertThat(m.numbers("shared")).isNotEmpty());
         Set<Integer> taken = new HashSet<>(first.numbers("shared"));
         taken.addAll(second.numbers("shared"));
-        assertThat(GroupMember.repeated("shared", all)).hasSizeLessThan(20).allMatch(taken::contains);
+        assertThat(GroupMember.duplicates("shared", all)).hasSizeLessThan(20).allMatch(taken::contains);
     }
 
     @Test
@@ -198,11 +198,11 @@ class SharedIT {
         assertNothingMissing("shared", List.of(there, here));
         assertThat(there.numbers("shared")).isNotEmpty();
         Set<Integer> gone = new HashSet<>(there.numbers("shared"));
-        assertThat(GroupMember.repeated("shared", List.of(there, here))).allMatch(gone::contains);
+        assertThat(GroupMember.duplicates("shared", List.of(there, here))).allMatch(gone::contains);
     }
 
     @Test
-    void shouldKeepForMembersThatAreAwayWhatNobodyElseCanHave() {
+    void shouldQueueForOfflineMembersWhenNoMemberIsConnected() {
         GroupMember east =
                 member(stack.east, "away-east", 3_600).subscribe("$share/g/away", 1, GroupMember.ELSEWHERE, "shared");
         GroupMember west =
@@ -219,7 +219,7 @@ class SharedIT {
         east.connect();
         west.connect();
         assertNothingMissing("shared", List.of(east, west));
-        assertThat(GroupMember.repeated("shared", List.of(east, west))).isEmpty();
+        assertThat(GroupMember.duplicates("shared", List.of(east, west))).isEmpty();
     }
 
     @Test
@@ -286,7 +286,7 @@ class SharedIT {
     }
 
     @Test
-    void shouldShareWithMosquittoAndTellAndExplainIt() throws Exception {
+    void shouldShareWithMosquittoAndReportStatusAndExplainIt() throws Exception {
         Process mosquitto = clients.add(new Running(new ProcessBuilder(
                                 "stdbuf",
                                 "-oL",
@@ -333,10 +333,10 @@ class SharedIT {
 
         int east = 0;
         for (String entity : ENTITIES) {
-            boolean says = explains("mosquitto", entity);
-            assertThat(explains("real-west", entity)).isNotEqualTo(says);
-            assertThat(numbersOf(lines).contains(ENTITIES.indexOf(entity))).isEqualTo(says);
-            east += says ? 1 : 0;
+            boolean explained = explains("mosquitto", entity);
+            assertThat(explains("real-west", entity)).isNotEqualTo(explained);
+            assertThat(numbersOf(lines).contains(ENTITIES.indexOf(entity))).isEqualTo(explained);
+            east += explained ? 1 : 0;
         }
         assertThat(east).isPositive();
     }

@@ -30,17 +30,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Subscribes at QoS 2 to what is around the central zone of a city, and watches what becomes of publications about a zone
- * there. A publication's payload is its number, and blanks. Thread-safe.
+ * Subscribes at QoS 2 to the zones around the central zone of a city, and verifies the delivery guarantees for
+ * publications about one of them. A payload is the publication's number, padded with blanks. Thread-safe.
  */
-final class Neighbor implements AutoCloseable {
+final class VerifyingSubscriber implements AutoCloseable {
 
     private static final String NAME = "neighbor";
     private static final String TOPIC = "zones/now";
     private static final Duration SETTLE = Duration.ofMinutes(1);
 
-    /** More than anything takes that goes on again, so that a test ends. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** Longer than any recovery, so that a test ends. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final String zone;
     private final Guarantees guarantees;
@@ -52,7 +52,7 @@ final class Neighbor implements AutoCloseable {
     private final MqttTestClient client;
 
     /** Connects and subscribes. */
-    Neighbor(int port, SeededCity city) throws InvalidDescriptorException {
+    VerifyingSubscriber(int port, SeededCity city) throws InvalidDescriptorException {
         String central = city.centralZone();
         this.zone = "zone/" + (Integer.parseInt(central.substring("zone/".length())) + 1);
         String text = "{\"stages\":[{\"references\":[\"" + central
@@ -84,16 +84,16 @@ final class Neighbor implements AutoCloseable {
         String id = String.valueOf(numbers.getAndIncrement());
         guarantees.publishing(new Published(id, publisher, TOPIC, zone, qos));
         return by.publishAsync(TOPIC, qos, id + " ".repeat(bytes - id.length()), zone)
-                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
-                .thenApply(answer -> {
-                    if (answer.code() == 0 && qos > 0) {
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .thenApply(ack -> {
+                    if (ack.code() == 0 && qos > 0) {
                         acknowledged.add(id);
                         guarantees.acknowledged(id);
-                    } else if (answer.refused() && by.isConnected()) {
+                    } else if (ack.refused() && by.isConnected()) {
                         // with a PUBACK: after a DISCONNECT nobody knows
                         refused.add(id);
                     }
-                    return answer;
+                    return ack;
                 });
     }
 

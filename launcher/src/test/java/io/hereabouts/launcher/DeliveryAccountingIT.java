@@ -20,56 +20,56 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two edges and two routers as processes of their own: what is delivered is what the oracle expects, pair by pair, while
- * partitions grow. While parts die: {@code LedgerIT} of perf.
+ * Two edges, and two routers as child processes: during a partition expansion every client gets exactly what the oracle
+ * expects. The chaos test of {@code perf} checks the same under faults.
  */
 @Tag("chaos")
-class BooksIT {
+class DeliveryAccountingIT {
 
-    private static final int PUBLICATIONS = Integer.getInteger("hereabouts.books.publications", 10_000);
-    private static final int OFFERED_PER_SECOND = Integer.getInteger("hereabouts.books.rate", 1_000);
+    private static final int PUBLICATIONS = Integer.getInteger("hereabouts.accounting.publications", 10_000);
+    private static final int OFFERED_PER_SECOND = Integer.getInteger("hereabouts.accounting.rate", 1_000);
     private static final int PUBLISHERS = 4;
     private static final Duration SETTLE = Duration.ofMinutes(2);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final SeededCity city = SeededCity.generate(11, 10);
     private final MeterRegistry metrics = new SimpleMeterRegistry();
 
     @Test
-    void shouldLoseNothingAndKeepTheOrderWhilePartitionsGrow() throws Exception {
-        try (SplitStack stack = SplitStack.start(city, folder, EdgeConfig.Limits.DEFAULT, metrics);
+    void shouldLoseNothingAndKeepTheOrderDuringPartitionExpansion() throws Exception {
+        try (SplitStack stack = SplitStack.start(city, directory, EdgeConfig.Limits.DEFAULT, metrics);
                 CityLoad load = load(stack)) {
-            Round round = load.begin(OFFERED_PER_SECOND);
+            LoadRun run = load.begin(OFFERED_PER_SECOND);
             try {
-                grow(stack, round);
+                expandPartitions(stack, run);
             } catch (Exception | AssertionError e) {
-                round.abandon();
+                run.abandon();
                 throw e;
             }
-            Round.Outcome outcome = round.finish(PUBLICATIONS);
+            LoadRun.Outcome outcome = run.finish(PUBLICATIONS);
             System.out.printf(
-                    "books, 12 to 20 partitions, a router killed at the switch: %s, repeats %d, offered %d/s, sent %.0f/s,"
+                    "delivery accounting, 12 to 20 partitions, a router killed at the switch: %s, duplicates %d, offered %d/s, sent %.0f/s,"
                             + " mean fan-out %.2f%n",
-                    outcome.sums(), outcome.repeats(), OFFERED_PER_SECOND, outcome.rate(), outcome.fanOut());
+                    outcome.totals(), outcome.duplicates(), OFFERED_PER_SECOND, outcome.rate(), outcome.fanOut());
             outcome.assertComplete();
-            assertThat(outcome.sums()).allMatch(sums -> sums.expected() > 0);
-            assertThat(outcome.doubtful()).isZero();
+            assertThat(outcome.totals()).allMatch(totals -> totals.expected() > 0);
+            assertThat(outcome.inDoubt()).isZero();
             assertThat(outcome.fanOut()).isBetween(2.0, 3.0);
         }
     }
 
-    private static void grow(SplitStack stack, Round round) throws Exception {
-        round.awaitSent(OFFERED_PER_SECOND);
-        try (PartitionExpansion growth = new PartitionExpansion(stack.wiring(), Set.of(), SETTLE, line -> {
+    private static void expandPartitions(SplitStack stack, LoadRun run) throws Exception {
+        run.awaitSent(OFFERED_PER_SECOND);
+        try (PartitionExpansion expansion = new PartitionExpansion(stack.wiring(), Set.of(), SETTLE, line -> {
             System.out.println(line);
             if (line.contains("publications go there")) {
                 stack.routers().killOne();
             }
         })) {
-            growth.to(20);
-            assertThat(growth.now()).isEqualTo(Generations.only(new Generation(2, 20)));
+            expansion.to(20);
+            assertThat(expansion.now()).isEqualTo(Generations.only(new Generation(2, 20)));
         }
     }
 

@@ -16,34 +16,34 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a growth that was killed or taken back has left does not get in the way of the next. Nothing runs but Kafka. */
-class GrowthAnewIT {
+/** What a killed or aborted partition expansion has left does not block the next. Only Kafka runs. */
+class PartitionExpansionRetryIT {
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void shouldBeginAnewUnderAnotherNumber() throws Exception {
-        try (EmbeddedKafka kafka = EmbeddedKafka.launch(folder.resolve("kafka"), 0)) {
+    void shouldRetryWithANewGenerationNumber() throws Exception {
+        try (EmbeddedKafka kafka = EmbeddedKafka.launch(directory.resolve("kafka"), 0)) {
             Wiring wiring = Wiring.of(
                     Settings.load(Optional.empty(), Map.of("topics.partitions", "1"), Map.of()),
                     kafka.bootstrapServers());
             try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
                 admin.create(wiring.topics().fixed());
-                try (PartitionExpansion growth =
+                try (PartitionExpansion expansion =
                         new PartitionExpansion(wiring, Set.of(), Duration.ofSeconds(1), line -> {})) {
                     // as if killed before it could say so in the record
                     admin.create(wiring.topics().at(new Generation(2, 5)).ofGeneration());
-                    assertThatThrownBy(() -> growth.to(3))
+                    assertThatThrownBy(() -> expansion.to(3))
                             .hasMessageContaining("has 5 partitions, expected 3")
                             .hasMessageContaining("remove them with --abort");
-                    growth.abort();
-                    assertThatThrownBy(() -> growth.to(3)).hasMessageContaining("for a router of generation 2");
+                    expansion.abort();
+                    assertThatThrownBy(() -> expansion.to(3)).hasMessageContaining("for a router of generation 2");
 
                     // as if --abort was killed before it removed anything
                     GenerationsTopic.write(
-                            wiring.kafka(), wiring.topics(), growth.now().aborted());
-                    assertThatThrownBy(() -> growth.to(4)).hasMessageContaining("for a router of generation 3");
+                            wiring.kafka(), wiring.topics(), expansion.now().aborted());
+                    assertThatThrownBy(() -> expansion.to(4)).hasMessageContaining("for a router of generation 3");
                     assertThat(admin.partitionsOf("hereabouts.filters.g2")).isEmpty();
                 }
             }

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** How many records of each schema id are in a Kafka topic. */
-public final class WrittenIds {
+public final class SchemaIdCounts {
 
-    private WrittenIds() {}
+    private SchemaIdCounts() {}
 
     public static Map<Integer, Integer> in(KafkaConnection kafka, String topic) {
         Map<Integer, Integer> ids = new TreeMap<>();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Neighborhoods of about a hundred entities each that routers have to load and look through, and no publication's topic matches. */
-final class Ballast implements AutoCloseable {
+final class IdleNeighborhoods implements AutoCloseable {
 
     private static final int CLIENTS = 20;
     private static final int NARROWEST_METRES = 1_150;
@@ -18,11 +18,11 @@ final class Ballast implements AutoCloseable {
     private final int neighborhoods;
 
     /** Subscribes to so many different ones; returns when all are active. */
-    Ballast(SeededCity city, int neighborhoods, int[] ports) {
+    IdleNeighborhoods(SeededCity city, int neighborhoods, int[] ports) {
         this.neighborhoods = neighborhoods;
         int zones = city.size() * city.size();
         for (int c = 0; c < CLIENTS && neighborhoods > 0; c++) {
-            clients.add(MqttTestClient.connected(ports[c % ports.length], "ballast-" + c));
+            clients.add(MqttTestClient.connected(ports[c % ports.length], "idle-" + c));
         }
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (int c = 0; c < clients.size(); c++) {
@@ -32,9 +32,9 @@ final class Ballast implements AutoCloseable {
                 MqttTestClient client = clients.get(c);
                 String descriptor = descriptor(1 + n % zones, NARROWEST_METRES + n / zones);
                 String id = "b" + n;
-                chain = chain.thenCompose(done -> client.subscribeAsync("ballast/#", 0, descriptor, id))
-                        .thenAccept(answer ->
-                                assertThat(answer.code()).as(answer.reason()).isZero());
+                chain = chain.thenCompose(done -> client.subscribeAsync("idle/#", 0, descriptor, id))
+                        .thenAccept(
+                                ack -> assertThat(ack.code()).as(ack.reason()).isZero());
             }
             all.add(chain);
         }

@@ -27,16 +27,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 
 /**
- * Publications of a {@link CityLoad} at a steady rate, numbered over all rounds, with all guarantees watching and books of
- * their own. Begins, goes on while things happen, and is finished.
+ * Publications of a {@link CityLoad} at a steady rate, numbered across all runs, with all guarantees checked and its
+ * own delivery accounting. It is started, continues through faults, and is finished.
  */
-final class Round {
+final class LoadRun {
 
     /** What has not come so long after it was published is late: more than a commit. */
     private static final Duration LATE = Duration.ofSeconds(1);
 
     /** Nothing being late for so long means that whatever happened is over; more than {@link #LATE}. */
-    private static final Duration CALM = Duration.ofMillis(2_500);
+    private static final Duration STEADY = Duration.ofMillis(2_500);
 
     private static final Duration SETTLE = Duration.ofMinutes(2);
     private static final int SAMPLES_PER_SECOND = 50;
@@ -46,13 +46,13 @@ final class Round {
     private final int perSecond;
     private final Callable<Map<String, Long>> drops;
     private final Map<String, Long> dropsBefore;
-    private final DeliveryAccounting books = new DeliveryAccounting();
+    private final DeliveryAccounting accounting = new DeliveryAccounting();
     private final NoDuplicateDelivery duplicates = NoDuplicateDelivery.strict();
-    private final PendingDeliveries missing = PendingDeliveries.ofQos0();
+    private final PendingDeliveries pending = PendingDeliveries.ofQos0();
     private final DeliveryGaps gaps = new DeliveryGaps();
     private final Guarantees guarantees;
     private final AtomicInteger sent = new AtomicInteger();
-    private final CompletableFuture<Integer> over = new CompletableFuture<>();
+    private final CompletableFuture<Integer> stopAfter = new CompletableFuture<>();
     private final CompletableFuture<Double> published = new CompletableFuture<>();
     private long lateSince;
     private volatile long lastLate;
@@ -60,34 +60,34 @@ final class Round {
     private volatile long sampled;
 
     /**
-     * What came of it.
+     * The result of a run.
      *
-     * @param sums of QoS 1 and of QoS 2
+     * @param totals of QoS 1 and of QoS 2
      * @param rate publications a second that were sent
      */
-    record Outcome(List<DeliveryAccounting.Totals> sums, long repeats, double rate) {
+    record Outcome(List<DeliveryAccounting.Totals> totals, long duplicates, double rate) {
         double fanOut() {
             return all(DeliveryAccounting.Totals::expected) / (double) all(DeliveryAccounting.Totals::published);
         }
 
-        long doubtful() {
+        long inDoubt() {
             return all(DeliveryAccounting.Totals::inDoubt);
         }
 
         /** Everything that was to come has come. */
         void assertComplete() {
-            assertThat(sums).allSatisfy(each -> {
+            assertThat(totals).allSatisfy(each -> {
                 assertThat(each.droppedTotal()).isZero();
                 assertThat(each.delivered()).isEqualTo(each.expected());
             });
         }
 
         private long all(ToLongFunction<DeliveryAccounting.Totals> figure) {
-            return sums.stream().mapToLong(figure).sum();
+            return totals.stream().mapToLong(figure).sum();
         }
     }
 
-    Round(CityLoad load, Random random, int perSecond, Callable<Map<String, Long>> drops) throws Exception {
+    LoadRun(CityLoad load, Random random, int perSecond, Callable<Map<String, Long>> drops) throws Exception {
         this.load = load;
         this.random = random;
         this.perSecond = perSecond;
@@ -95,8 +95,8 @@ final class Round {
         this.dropsBefore = drops.call();
         this.guarantees = Guarantees.watching(
                 load.oracle,
-                books,
-                missing,
+                accounting,
+                pending,
                 gaps,
                 duplicates,
                 NoLostDelivery.ofQos1(),
@@ -105,7 +105,7 @@ final class Round {
     }
 
     void start() {
-        Thread publisher = new Thread(this::run, "round");
+        Thread publisher = new Thread(this::run, "load-run");
         publisher.setDaemon(true);
         publisher.start();
     }
@@ -119,20 +119,20 @@ final class Round {
     }
 
     private double publish() {
-        List<CompletableFuture<?>> answers = new ArrayList<>();
+        List<CompletableFuture<?>> acks = new ArrayList<>();
         long interval = TimeUnit.SECONDS.toNanos(1) / perSecond;
         long start = System.nanoTime();
         int n = 0;
-        for (; !over.isDone() || n < over.join(); n++) {
+        for (; !stopAfter.isDone() || n < stopAfter.join(); n++) {
             LockSupport.parkNanos(start + n * interval - System.nanoTime());
             if (n % (perSecond / SAMPLES_PER_SECOND) == 0) {
                 sample(System.nanoTime());
             }
-            answers.add(publishOne());
+            acks.add(publishOne());
             sent.incrementAndGet();
         }
         double rate = n / ((System.nanoTime() - start) / 1e9);
-        answers.forEach(CompletableFuture::join);
+        acks.forEach(CompletableFuture::join);
         return rate;
     }
 
@@ -144,17 +144,17 @@ final class Round {
         String topic = CityClients.topic(random);
         String entity = load.detectors.get(random.nextInt(load.detectors.size()));
         guarantees.publishing(new Published(id, CityLoad.publisher(publisher), topic, entity, by.qos()));
-        return by.publish(topic, id, entity).thenAccept(taken -> {
-            if (taken) {
+        return by.publish(topic, id, entity).thenAccept(acknowledged -> {
+            if (acknowledged) {
                 guarantees.acknowledged(id);
             } else {
-                missing.inDoubt(id);
+                pending.inDoubt(id);
             }
         });
     }
 
     private void sample(long now) {
-        if (missing.hasAnyOlderThan(now - LATE.toNanos())) {
+        if (pending.hasAnyOlderThan(now - LATE.toNanos())) {
             if (longestLate == 0 || now - lastLate > LATE.toNanos()) {
                 lateSince = now - LATE.toNanos();
             }
@@ -176,10 +176,10 @@ final class Round {
         await().atMost(SETTLE).until(() -> sent.get() >= number);
     }
 
-    /** Waits until whatever has happened by now is over. */
-    void awaitCalm() {
+    /** Waits until nothing has been late for a while. */
+    void awaitSteady() {
         long since = System.nanoTime();
-        await().atMost(SETTLE).until(() -> sampled - Math.max(lastLate, since) > CALM.toNanos());
+        await().atMost(SETTLE).until(() -> sampled - Math.max(lastLate, since) > STEADY.toNanos());
     }
 
     /**
@@ -195,25 +195,25 @@ final class Round {
     }
 
     /**
-     * Publishes no more, waits for what is missing, and holds everything against the books.
+     * Stops publishing, waits for pending deliveries, and verifies the guarantees.
      *
      * @param atLeast so many are published first
      */
     Outcome finish(int atLeast) throws Exception {
-        over.complete(atLeast);
+        stopAfter.complete(atLeast);
         double rate = published.get(10, TimeUnit.MINUTES);
-        await().atMost(SETTLE).untilAsserted(() -> assertThat(missing.violations())
-                .as("from publication %d of %d on; the edges dropped %s", missing.oldest(), sent(), drops.call())
+        await().atMost(SETTLE).untilAsserted(() -> assertThat(pending.violations())
+                .as("from publication %d of %d on; the edges dropped %s", pending.oldest(), sent(), drops.call())
                 .isEmpty());
         Map<String, Long> dropped = new HashMap<>(drops.call());
         dropsBefore.forEach((reason, count) -> dropped.merge(reason, -count, Long::sum));
-        dropped.forEach((reason, count) -> books.droppedByCount(reason, 1, count));
+        dropped.forEach((reason, count) -> accounting.droppedByCount(reason, 1, count));
         guarantees.verify();
-        return new Outcome(List.of(books.totals(1), books.totals(2)), duplicates.count(), rate);
+        return new Outcome(List.of(accounting.totals(1), accounting.totals(2)), duplicates.count(), rate);
     }
 
-    /** Publishes no more, whatever came of it. */
+    /** Stops publishing and verifies nothing. */
     void abandon() {
-        over.complete(0);
+        stopAfter.complete(0);
     }
 }

@@ -41,9 +41,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An edge of a group that is killed: others have what is new, and what it was handed waits for it, or is counted. */
+/**
+ * An edge with a member of a shared subscription is killed: other edges get new publications, and its backlog waits for
+ * it, or is counted as lost.
+ */
 @Tag("chaos")
-class SharedKillIT {
+class SharedSubscriptionKillIT {
 
     private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(3);
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -54,11 +57,11 @@ class SharedKillIT {
     private static final int ROUND = ENTITIES.size();
     private static final int PER_SECOND = 100;
 
-    /** What was handed over in a commit interval of 1 s, with as much again because the machine may be slow. */
-    private static final int REPEATS_OF_A_KILL = PER_SECOND;
+    /** What was delivered in a commit interval of 1 s, doubled because the machine may be slow. */
+    private static final int DUPLICATES_PER_KILL = PER_SECOND;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Started started = new Started();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -67,7 +70,7 @@ class SharedKillIT {
 
     @BeforeEach
     void startKafkaAndRouter() throws Exception {
-        EmbeddedKafka broker = started.add(EmbeddedKafka.launch(folder.resolve("kafka"), 0));
+        EmbeddedKafka broker = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
         kafka = KafkaConnection.to(broker.bootstrapServers());
         try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
             admin.create(TOPICS.fixed());
@@ -78,7 +81,7 @@ class SharedKillIT {
     }
 
     /** An edge that is to be killed and one that is not, each with a member of the group. */
-    private record Two(
+    private record Edges(
             ChildProcess east,
             int eastPort,
             GroupMember atEast,
@@ -86,14 +89,14 @@ class SharedKillIT {
             GroupMember atWest,
             MqttTestClient publisher) {}
 
-    private Two begin(Duration expiry) throws Exception {
+    private Edges begin(Duration expiry) throws Exception {
         startResolver(expiry);
         int eastPort = Ports.free();
         ChildProcess east = edge("east", eastPort);
         ChildProcess west = edge("west", Ports.free());
         east.awaitReady();
         int westPort = west.port("mqtt");
-        return new Two(
+        return new Edges(
                 east,
                 eastPort,
                 member(eastPort, "at-east"),
@@ -114,32 +117,32 @@ class SharedKillIT {
     }
 
     @Test
-    void shouldHandWhatIsNewToOthersAndWhatWaitsToWhereItsMemberIs() throws Exception {
-        Two edges = begin(Duration.ofHours(1));
+    void shouldRouteNewPublicationsToOtherEdgesAndRerouteTheBacklog() throws Exception {
+        Edges edges = begin(Duration.ofHours(1));
 
         publish(edges.publisher(), 4 * ROUND, () -> {});
-        awaitEastToHaveNotedAll();
+        awaitCheckpointOfEast();
         publish(edges.publisher(), 8 * ROUND, edges.east()::kill);
         awaitAllGoTo(edges.atWest(), edges.publisher());
         int before = GroupMember.missing("shared", sent, List.of(edges.atEast(), edges.atWest()))
                 .size();
-        assertThat(before).as("what east was handed and did not deliver").isPositive();
+        assertThat(before).as("the backlog of east").isPositive();
 
         ChildProcess east = edge("east", edges.eastPort());
         east.awaitReady();
         List<GroupMember> both = List.of(edges.atEast(), edges.atWest());
         await().atMost(SOON).untilAsserted(() -> assertThat(GroupMember.missing("shared", sent, both))
                 .isEmpty());
-        System.out.println("SharedKillIT: " + sent + " publications, " + before + " waited for the edge, "
-                + GroupMember.repeated("shared", both).size() + " repeated");
-        assertThat(GroupMember.repeated("shared", both)).hasSizeLessThanOrEqualTo(REPEATS_OF_A_KILL);
-        assertRepeatsAreKnownByTheirId(both);
+        System.out.println("SharedSubscriptionKillIT: " + sent + " publications, " + before + " waited for the edge, "
+                + GroupMember.duplicates("shared", both).size() + " duplicates");
+        assertThat(GroupMember.duplicates("shared", both)).hasSizeLessThanOrEqualTo(DUPLICATES_PER_KILL);
+        assertDuplicatesKeepTheirPublicationId(both);
         assertThat(edges.atWest().outOfOrder("shared")).isZero();
 
-        shouldHandOnWhatWaitsForAMemberThatHasGoneToAnotherEdge(edges, east);
+        shouldRerouteTheBacklogOfAMemberThatMovedToAnotherEdge(edges, east);
     }
 
-    private void shouldHandOnWhatWaitsForAMemberThatHasGoneToAnotherEdge(Two edges, ChildProcess east)
+    private void shouldRerouteTheBacklogOfAMemberThatMovedToAnotherEdge(Edges edges, ChildProcess east)
             throws Exception {
         int returned = sent;
         await("east has its share again").atMost(SOON).until(() -> {
@@ -167,10 +170,10 @@ class SharedKillIT {
     @Test
     void shouldCountWhatIsLostWithAnEdgeThatDoesNotReturn() throws Exception {
         // longer than the silence of an edge
-        Two edges = begin(SILENCE.plusSeconds(8));
+        Edges edges = begin(SILENCE.plusSeconds(8));
 
         publish(edges.publisher(), 4 * ROUND, () -> {});
-        awaitEastToHaveNotedAll();
+        awaitCheckpointOfEast();
         publish(edges.publisher(), 4 * ROUND, edges.east()::kill);
         awaitAllGoTo(edges.atWest(), edges.publisher());
         await().atMost(SOON)
@@ -182,16 +185,16 @@ class SharedKillIT {
         assertThat(missing).isPositive();
         assertThat(meters.counter("hereabouts.resolver.deliveries.lost").count())
                 .as("and what it had taken in its last second")
-                .isBetween((double) missing, (double) missing + REPEATS_OF_A_KILL);
+                .isBetween((double) missing, (double) missing + DUPLICATES_PER_KILL);
     }
 
-    /** Killed after that, it repeats none of it. */
-    private void awaitEastToHaveNotedAll() {
+    /** Waits until east has committed all its deliveries: killed after that, it duplicates none of them. */
+    private void awaitCheckpointOfEast() {
         EdgeId east = EdgeId.of("east");
         TopicPartition deliveries = new TopicPartition(TOPICS.deliveries(east), 0);
         try (Admin admin = Admin.create(kafka.base("test"))) {
             await().atMost(SOON).until(() -> {
-                OffsetAndMetadata noted = admin.listConsumerGroupOffsets(TOPICS.deliveriesGroup(east))
+                OffsetAndMetadata committed = admin.listConsumerGroupOffsets(TOPICS.deliveriesGroup(east))
                         .partitionsToOffsetAndMetadata()
                         .get()
                         .get(deliveries);
@@ -199,7 +202,7 @@ class SharedKillIT {
                         .partitionResult(deliveries)
                         .get()
                         .offset();
-                return noted != null && noted.offset() == end;
+                return committed != null && committed.offset() == end;
             });
         }
     }
@@ -213,20 +216,20 @@ class SharedKillIT {
     }
 
     private void publish(MqttTestClient publisher, int count, Runnable inTheMiddle) {
-        List<CompletableFuture<Ack>> answers = new ArrayList<>();
+        List<CompletableFuture<Ack>> acks = new ArrayList<>();
         long next = System.nanoTime();
         for (int i = 0; i < count; i++, sent++) {
             if (i == count / 2) {
                 inTheMiddle.run();
             }
-            answers.add(publisher.publishAsync("t", 1, String.valueOf(sent), ENTITIES.get(sent % ROUND)));
+            acks.add(publisher.publishAsync("t", 1, String.valueOf(sent), ENTITIES.get(sent % ROUND)));
             next += TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
             LockSupport.parkNanos(next - System.nanoTime());
         }
-        answers.forEach(answer -> assertThat(answer.join()).isEqualTo(Ack.SUCCESS));
+        acks.forEach(ack -> assertThat(ack.join()).isEqualTo(Ack.SUCCESS));
     }
 
-    private static void assertRepeatsAreKnownByTheirId(List<GroupMember> members) {
+    private static void assertDuplicatesKeepTheirPublicationId(List<GroupMember> members) {
         Map<Integer, String> ids = new HashMap<>();
         members.forEach(member -> member.client.received().forEach(publish -> {
             String id = String.valueOf(MqttPackets.propertyValue(publish, "publication-id"));
@@ -241,6 +244,6 @@ class SharedKillIT {
     }
 
     private ChildProcess edge(String id, int port) {
-        return started.add(ComponentMain.edge(kafka, id, port, folder.resolve(id)));
+        return started.add(ComponentMain.edge(kafka, id, port, directory.resolve(id)));
     }
 }
