@@ -5,8 +5,8 @@ import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldTarget;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.chaos.Step.Part;
-import io.hereabouts.perf.harness.ChildProcess;
 import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.TempDirectory;
 import io.hereabouts.replay.mqtt.MqttAddress;
@@ -18,10 +18,12 @@ import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.postgis.PostgisMissingException;
 import io.hereabouts.testkit.postgis.PrivateCluster;
+import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.FaultProxy;
+import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +31,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +55,7 @@ final class ChaosStack implements AutoCloseable {
     private static final String SESSION_TIMEOUT = "6s";
 
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
-    private final Map<Part, Node> nodes = new HashMap<>();
+    private final Map<Part, ChildProcess> processes = new ConcurrentHashMap<>();
     private final List<FaultProxy> proxies = new ArrayList<>();
     private @Nullable PrivateCluster postgis;
 
@@ -81,9 +85,9 @@ final class ChaosStack implements AutoCloseable {
             throws MeasurementException, InterruptedException, IOException, InvalidSettingsException,
                     ExecutionException, WorldUnavailableException, PostgisMissingException {
         Path directory = keep(TempDirectory.create()).path();
-        int kafkaPort = freePort();
+        int kafkaPort = Ports.free();
         progress.line("starting Kafka");
-        node(new Part(Step.Kind.KAFKA, 0), false, () -> ChildProcess.kafka(directory.resolve("kafka"), kafkaPort));
+        add(new Part(Step.Kind.KAFKA, 0), Processes.kafka(directory.resolve("kafka"), kafkaPort));
         Map<String, String> settings = new HashMap<>(Map.of(
                 "kafka.bootstrap-servers",
                 LOOPBACK + ":" + kafkaPort,
@@ -110,7 +114,7 @@ final class ChaosStack implements AutoCloseable {
             part(Step.Kind.ROUTER, r, Kind.ROUTER, directory, settings);
         }
         for (int e = 0; e < EDGES; e++) {
-            int port = freePort();
+            int port = Ports.free();
             Map<String, String> own = new HashMap<>(settings);
             own.put("mqtt.port", String.valueOf(port));
             own.put("edge.id", "edge-" + e);
@@ -135,20 +139,16 @@ final class ChaosStack implements AutoCloseable {
     }
 
     private void part(Step.Kind kind, int index, Kind component, Path directory, Map<String, String> settings)
-            throws MeasurementException {
+            throws MeasurementException, InterruptedException {
         Part part = new Part(kind, index);
         Map<String, String> own = new HashMap<>(settings);
         own.put("data", directory.resolve(part.toString()).toString());
-        List<String> arguments = own.entrySet().stream()
-                .map(s -> s.getKey() + "=" + s.getValue())
-                .toList();
-        node(part, true, () -> ChildProcess.part(component, arguments));
+        add(part, Processes.part(component, own));
     }
 
-    private void node(Part part, boolean hasEndpoint, Node.Start start) throws MeasurementException {
-        Node node = keep(new Node(part.toString(), hasEndpoint, start));
-        node.start();
-        nodes.put(part, node);
+    private void add(Part part, ChildProcess process) {
+        processes.put(part, process);
+        started.push(() -> process(part).kill());
     }
 
     private <T extends AutoCloseable> T keep(T what) {
@@ -166,18 +166,22 @@ final class ChaosStack implements AutoCloseable {
         return proxies.get(edge);
     }
 
-    Node node(Part part) {
-        Node node = nodes.get(part);
-        if (node == null) {
-            throw new IllegalArgumentException("no " + part);
-        }
-        return node;
+    /** The process that was started last for this part. */
+    ChildProcess process(Part part) {
+        return Objects.requireNonNull(processes.get(part), () -> "no " + part);
     }
 
-    List<Node> edges() {
-        return nodes.entrySet().stream()
+    /** Starts a part again after its process has ended; returns when it is ready. */
+    void restart(Part part) throws MeasurementException, InterruptedException {
+        processes.put(part, Processes.restart(process(part)));
+    }
+
+    /** The edges that run. */
+    List<ChildProcess> edges() {
+        return processes.entrySet().stream()
                 .filter(e -> e.getKey().kind() == Step.Kind.EDGE)
                 .map(Map.Entry::getValue)
+                .filter(ChildProcess::isAlive)
                 .toList();
     }
 
@@ -192,8 +196,8 @@ final class ChaosStack implements AutoCloseable {
 
     /** What is wrong with any process; empty if all of them do their work. */
     Optional<String> problem() throws InterruptedException {
-        for (Node node : nodes.values()) {
-            Optional<String> problem = node.problem();
+        for (Part part : processes.keySet()) {
+            Optional<String> problem = problem(part);
             if (problem.isPresent()) {
                 return problem;
             }
@@ -201,9 +205,19 @@ final class ChaosStack implements AutoCloseable {
         return Optional.empty();
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+    private Optional<String> problem(Part part) throws InterruptedException {
+        ChildProcess process = process(part);
+        if (!process.isAlive()) {
+            return Optional.of(part + " is not running");
+        }
+        if (part.kind() == Step.Kind.KAFKA) {
+            return Optional.empty();
+        }
+        try {
+            HttpResponse<String> ready = new Http(process.port("http")).get("/health/ready");
+            return ready.statusCode() == 200 ? Optional.empty() : Optional.of(part + ": " + ready.body());
+        } catch (IOException e) {
+            return Optional.of(part + " does not answer");
         }
     }
 

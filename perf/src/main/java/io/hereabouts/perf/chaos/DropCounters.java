@@ -1,6 +1,6 @@
 package io.hereabouts.perf.chaos;
 
-import io.hereabouts.perf.harness.ChildProcess;
+import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,19 +25,16 @@ final class DropCounters {
     record Drop(String reason, int qos) {}
 
     /** Looks at all edges; one that does not answer keeps what it had. */
-    void scrape(List<Node> edges) throws InterruptedException {
-        for (Node edge : edges) {
-            ChildProcess process = edge.process();
-            if (process != null) {
-                scrape(process);
-            }
+    void scrape(List<ChildProcess> edges) throws InterruptedException {
+        for (ChildProcess edge : edges) {
+            scrape(edge);
         }
     }
 
     private void scrape(ChildProcess process) throws InterruptedException {
         Map<Drop, Long> counted = new HashMap<>();
         try {
-            new Http(Integer.parseInt(process.address())).metrics().forEach((name, value) -> {
+            new Http(process.port("http")).metrics().forEach((name, value) -> {
                 Matcher dropped = DROPPED.matcher(name);
                 if (dropped.matches()) {
                     counted.put(

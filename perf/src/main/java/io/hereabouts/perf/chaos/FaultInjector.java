@@ -2,6 +2,7 @@ package io.hereabouts.perf.chaos;
 
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.testkit.postgis.PostgisMissingException;
+import io.hereabouts.testkit.process.ChildProcess;
 import java.util.concurrent.TimeUnit;
 
 /** Lets the faults of a schedule happen to a stack, and undoes them. No state. */
@@ -16,26 +17,26 @@ final class FaultInjector {
      */
     static void inject(Step step, ChaosStack stack, Scrape beforeKill)
             throws MeasurementException, InterruptedException {
-        Node node = stack.node(step.part());
+        ChildProcess process = stack.process(step.part());
         switch (step.fault()) {
             case EDGE, ROUTER, RESOLVER, KAFKA -> {
                 beforeKill.now();
-                node.kill();
+                process.kill();
                 TimeUnit.SECONDS.sleep(step.seconds());
-                node.start();
+                stack.restart(step.part());
             }
             case STALL -> {
-                node.stall();
+                process.pause();
                 try {
                     TimeUnit.SECONDS.sleep(step.seconds());
                 } finally {
-                    node.wake();
+                    process.resume();
                 }
             }
             case OUTAGE -> {
-                node.stop();
+                process.stop();
                 TimeUnit.SECONDS.sleep(step.seconds());
-                node.start();
+                stack.restart(step.part());
             }
             case POSTGIS -> {
                 stack.postgis().stop();

@@ -67,7 +67,8 @@ final class PublishBenchmark extends Benchmark {
                 .note("throughput: closed loop, " + load.window + " publications in flight");
     }
 
-    private MqttAddress plainBroker(StackFixture fixture, Result.Builder result) throws MeasurementException {
+    private MqttAddress plainBroker(StackFixture fixture, Result.Builder result)
+            throws MeasurementException, InterruptedException {
         Optional<MqttAddress> named = baseline.plain();
         if (named.isPresent()) {
             return named.get();

@@ -1,25 +1,22 @@
 package io.hereabouts.perf.e2e;
 
 import io.hereabouts.launcher.Wiring;
-import io.hereabouts.perf.harness.ChildProcess;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.TempDirectory;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,7 +39,8 @@ final class StackFixture implements AutoCloseable {
     private @Nullable ChildProcess stack;
     private final boolean isExternal;
 
-    private StackFixture(StackOptions options, TempDirectory directory, Progress progress) throws MeasurementException {
+    private StackFixture(StackOptions options, TempDirectory directory, Progress progress)
+            throws MeasurementException, InterruptedException {
         this.directory = directory;
         this.progress = progress;
         this.settings = new HashMap<>(options.settings());
@@ -58,11 +56,10 @@ final class StackFixture implements AutoCloseable {
                 "data", directory.path().resolve("stack").toString(),
                 "kafka.port", "0",
                 "mqtt.port", "0"));
-        ChildProcess child = keep(ChildProcess.stack(arguments(own)));
+        ChildProcess child = keep(Processes.stack(own));
         this.stack = child;
-        List<String> address = List.of(child.address().split(" ", 2));
-        settings.put("kafka.bootstrap-servers", address.get(0));
-        this.edge = new MqttAddress(LOOPBACK, Integer.parseInt(address.get(1)));
+        settings.put("kafka.bootstrap-servers", child.endpoint("kafka"));
+        this.edge = new MqttAddress(LOOPBACK, child.port("mqtt"));
     }
 
     /**
@@ -95,12 +92,12 @@ final class StackFixture implements AutoCloseable {
 
     /** CPU time of the stack's process; empty if it was not started here. */
     Optional<Duration> stackCpu() {
-        return Optional.ofNullable(stack).map(ChildProcess::cpu);
+        return Optional.ofNullable(stack).map(ChildProcess::cpuTime);
     }
 
     /** CPU time of the plain broker's process; empty if it was not started here. */
     Optional<Duration> plainCpu() {
-        return Optional.ofNullable(plain).map(ChildProcess::cpu);
+        return Optional.ofNullable(plain).map(ChildProcess::cpuTime);
     }
 
     /** The edge to be measured. */
@@ -138,14 +135,12 @@ final class StackFixture implements AutoCloseable {
     }
 
     /** Starts one more edge of the stack. */
-    MqttAddress secondEdge(String id) throws MeasurementException {
+    MqttAddress secondEdge(String id) throws MeasurementException, InterruptedException {
         progress.line("starting a second edge");
         Map<String, String> own = new HashMap<>(settings);
         own.putAll(Map.of("data", directory.path().resolve(id).toString(), "mqtt.host", LOOPBACK, "mqtt.port", "0"));
         return new MqttAddress(
-                LOOPBACK,
-                Integer.parseInt(
-                        keep(ChildProcess.edge(id, arguments(own), isExternal)).address()));
+                LOOPBACK, keep(Processes.edge(id, own, isExternal)).port("mqtt"));
     }
 
     /** Where the stack's broker keeps sessions. */
@@ -158,30 +153,14 @@ final class StackFixture implements AutoCloseable {
     }
 
     /** Starts a broker without the bridge, which keeps sessions where the stack's does. */
-    MqttAddress plainBroker() throws MeasurementException {
+    MqttAddress plainBroker() throws MeasurementException, InterruptedException {
         progress.line("starting a plain broker");
-        try {
-            int port = freePort();
-            Optional<Path> sessions = persistence() == StackSettings.Persistence.FILE
-                    ? Optional.of(directory.path().resolve("plain"))
-                    : Optional.empty();
-            plain = keep(ChildProcess.plainBroker(port, sessions));
-            return new MqttAddress(LOOPBACK, port);
-        } catch (IOException e) {
-            throw new MeasurementException("no free port", e);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
-    private static List<String> arguments(Map<String, String> settings) {
-        List<String> arguments = new ArrayList<>();
-        settings.forEach((key, value) -> arguments.add(key + "=" + value));
-        return arguments;
+        int port = Ports.free();
+        Optional<Path> sessions = persistence() == StackSettings.Persistence.FILE
+                ? Optional.of(directory.path().resolve("plain"))
+                : Optional.empty();
+        plain = keep(Processes.plainBroker(port, sessions));
+        return new MqttAddress(LOOPBACK, port);
     }
 
     private ChildProcess keep(ChildProcess process) {
@@ -192,7 +171,7 @@ final class StackFixture implements AutoCloseable {
     @Override
     public void close() {
         while (!started.isEmpty()) {
-            started.pop().close();
+            started.pop().stop();
         }
         directory.close();
     }

@@ -1,41 +1,25 @@
 package io.hereabouts.perf.harness;
 
-import java.io.IOException;
-import java.util.Arrays;
-import java.util.Locale;
+import io.hereabouts.testkit.process.ParentProcess;
+import java.util.List;
 
-/**
- * Runs one {@link Component} until standard input ends, so that it never outlives who started it. Prints {@code ready}
- * and where it listens, or {@code failed} and why.
- */
+/** Runs one {@link Component} until the parent process stops it or dies. */
 public final class ChildMain {
-
-    static final String READY = "ready ";
-    static final String FAILED = "failed ";
 
     private ChildMain() {}
 
     public static void main(String[] args) throws Exception {
         Component.Running running;
         try {
-            running = Component.valueOf(args[0].toUpperCase(Locale.ROOT))
-                    .start(Arrays.asList(args).subList(1, args.length));
+            running = Component.valueOf(args[0]).start(List.of(args).subList(1, args.length));
         } catch (Exception e) {
-            System.out.println(
-                    FAILED + String.valueOf(e.getMessage()).lines().findFirst().orElse(e.toString()));
+            ParentProcess.reportFailure(e.getMessage() == null ? e.toString() : e.getMessage());
             System.exit(1);
             return;
         }
-        System.out.println(READY + running.address());
-        awaitEndOfInput();
+        ParentProcess.reportReady(running.endpoints());
+        ParentProcess.awaitStop();
         running.part().close();
         System.exit(0);
-    }
-
-    private static void awaitEndOfInput() throws IOException {
-        int read;
-        do {
-            read = System.in.read();
-        } while (read >= 0);
     }
 }

@@ -1,12 +1,13 @@
 package io.hereabouts.perf.route;
 
-import io.hereabouts.perf.harness.ChildProcess;
 import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.TempDirectory;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.testkit.process.ChildProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,9 +62,13 @@ record KafkaFixture(KafkaConnection connection, String prefix) {
     private static void runOnOwn(Progress progress, Measuring measuring)
             throws MeasurementException, InterruptedException, ExecutionException, TimeoutException {
         progress.line("starting Kafka");
-        try (TempDirectory directory = TempDirectory.create();
-                ChildProcess broker = ChildProcess.kafka(directory.path())) {
-            measuring.on(new KafkaFixture(KafkaConnection.to(broker.address()), "perf."));
+        try (TempDirectory directory = TempDirectory.create()) {
+            ChildProcess broker = Processes.kafka(directory.path());
+            try {
+                measuring.on(new KafkaFixture(KafkaConnection.to(broker.endpoint("kafka")), "perf."));
+            } finally {
+                broker.stop();
+            }
         }
     }
 

@@ -1,9 +1,9 @@
 package io.hereabouts.perf.route.index;
 
 import io.hereabouts.perf.harness.Benchmark;
-import io.hereabouts.perf.harness.ChildProcess;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
@@ -181,6 +181,6 @@ public final class IndexBenchmark extends Benchmark {
     /** The collector that moves everything together, so that what is used is what is needed. */
     private String[] jvmArgs() {
         Stream<String> fixed = Stream.of("-Xmx" + heap + "m", "-XX:+UseSerialGC");
-        return Stream.concat(fixed, ChildProcess.inherited().stream()).toArray(String[]::new);
+        return Stream.concat(fixed, Processes.inheritedOptions().stream()).toArray(String[]::new);
     }
 }

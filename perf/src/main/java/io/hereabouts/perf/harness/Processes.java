@@ -1,0 +1,112 @@
+package io.hereabouts.perf.harness;
+
+import io.hereabouts.launcher.Component.Kind;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Starts brokers and components as child processes. Each method returns when the process is ready; the process ends on
+ * {@link ChildProcess#stop}, or with this JVM. Endpoints are named {@code kafka}, {@code mqtt} and {@code http}.
+ */
+public final class Processes {
+
+    private static final List<String> INHERITED_OPTIONS =
+            List.of("--enable-native", "--sun-misc", "-Dlogback", "-XX:TieredStopAtLevel");
+    private static final List<String> MEASURED_OPTIONS = List.of("-Xmx1g");
+    private static final int SMALL_HEAP_MEGABYTES = 384;
+
+    private Processes() {}
+
+    /** A Kafka broker to be measured, on any free port. */
+    public static ChildProcess kafka(Path directory) throws MeasurementException, InterruptedException {
+        return startIsolated(measured(Component.KAFKA).arguments(directory, 0));
+    }
+
+    /** A small Kafka broker that keeps its port across restarts. */
+    public static ChildProcess kafka(Path directory, int port) throws MeasurementException, InterruptedException {
+        return startIsolated(small(Component.KAFKA).arguments(directory, port));
+    }
+
+    /** A small router, resolver or edge, as its command starts it. */
+    public static ChildProcess part(Kind kind, Map<String, String> settings)
+            throws MeasurementException, InterruptedException {
+        return startIsolated(small(Component.PART).arguments(kind.name()).settings(settings));
+    }
+
+    /**
+     * HiveMQ CE as an edge configures it, without the bridge, on this free port.
+     *
+     * @param sessions directory in which it keeps sessions; empty: in memory
+     */
+    public static ChildProcess plainBroker(int port, Optional<Path> sessions)
+            throws MeasurementException, InterruptedException {
+        return startIsolated(measured(Component.PLAIN)
+                .arguments(port)
+                .arguments(sessions.stream().toArray()));
+    }
+
+    /** The embedded stack. */
+    public static ChildProcess stack(Map<String, String> settings) throws MeasurementException, InterruptedException {
+        return startIsolated(measured(Component.STACK).settings(settings));
+    }
+
+    /**
+     * One more edge.
+     *
+     * @param environment whether the settings in environment variables apply as well
+     */
+    public static ChildProcess edge(String id, Map<String, String> settings, boolean environment)
+            throws MeasurementException, InterruptedException {
+        Jvm jvm = measured(Component.EDGE).arguments(id).settings(settings);
+        return environment ? awaitReady(jvm::start) : startIsolated(jvm);
+    }
+
+    /** A new process in the place of one that has ended. */
+    public static ChildProcess restart(ChildProcess ended) throws MeasurementException, InterruptedException {
+        return awaitReady(ended::restart);
+    }
+
+    /** The options of this JVM that every child needs, too. */
+    public static List<String> inheritedOptions() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> INHERITED_OPTIONS.stream().anyMatch(option::startsWith))
+                .toList();
+    }
+
+    private static Jvm measured(Component component) {
+        return jvm(component).options(MEASURED_OPTIONS).options(inheritedOptions());
+    }
+
+    private static Jvm small(Component component) {
+        return jvm(component).small(SMALL_HEAP_MEGABYTES).options(inheritedOptions());
+    }
+
+    private static Jvm jvm(Component component) {
+        return Jvm.of(component.name().toLowerCase(Locale.ROOT), ChildMain.class)
+                .arguments(component.name())
+                .quiet();
+    }
+
+    /** Starts it without the settings in environment variables, except for the log level. */
+    private static ChildProcess startIsolated(Jvm jvm) throws MeasurementException, InterruptedException {
+        jvm.withoutEnvironment(name -> name.startsWith("HEREABOUTS_") && !name.equals("HEREABOUTS_LOG"));
+        return awaitReady(jvm::start);
+    }
+
+    private static ChildProcess awaitReady(Supplier<ChildProcess> start)
+            throws MeasurementException, InterruptedException {
+        try {
+            return start.get().awaitReady();
+        } catch (IllegalStateException | UncheckedIOException e) {
+            throw new MeasurementException(String.valueOf(e.getMessage()));
+        }
+    }
+}
