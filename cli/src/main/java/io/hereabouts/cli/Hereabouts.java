@@ -23,7 +23,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 
-/** The {@code hereabouts} command. Exit code 0: done; 1: it did not work out; 2: wrong use or wrong input, one line says why. */
+/**
+ * The {@code hereabouts} command. Exit code 0: done; 1: failure; 2: wrong use or input, with one line that says why.
+ */
 @Command(
         name = "hereabouts",
         mixinStandardHelpOptions = true,

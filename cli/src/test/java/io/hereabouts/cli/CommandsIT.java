@@ -99,22 +99,23 @@ class CommandsIT {
 
     @Test
     @Order(11)
-    void shouldGrow() {
-        CommandResult preview = kafka("topics", "grow", "--partitions", "13", "--dry-run");
+    void shouldExpandPartitions() {
+        CommandResult preview = kafka("topics", "expand", "--partitions", "13", "--dry-run");
         assertThat(preview.code()).as(preview.err()).isZero();
         assertThat(preview.out())
                 .contains("now: generation 1 (12 partitions)", "edges that are waited for: edge-", "publications");
 
-        assertUsage(kafka("topics", "grow"), "expected either --partitions or --abort");
-        assertUsage(kafka("topics", "grow", "--partitions", "5"), "they can only become more, expected more than 12");
-        assertUsage(kafka("topics", "grow", "--abort"), "nothing grows: there is only generation 1 (12 partitions)");
+        assertUsage(kafka("topics", "expand"), "expected either --partitions or --abort");
+        assertUsage(kafka("topics", "expand", "--partitions", "5"), "they can only become more, expected more than 12");
+        assertUsage(kafka("topics", "expand", "--abort"), "nothing grows: there is only generation 1 (12 partitions)");
 
-        CommandResult grown = kafka("topics", "grow", "--partitions", "13");
-        assertThat(grown.code()).as(grown.err()).isZero();
-        assertThat(grown.out()).contains("publications and filters have 13 partitions: generation 2 (13 partitions)");
+        CommandResult expanded = kafka("topics", "expand", "--partitions", "13");
+        assertThat(expanded.code()).as(expanded.err()).isZero();
+        assertThat(expanded.out())
+                .contains("publications and filters have 13 partitions: generation 2 (13 partitions)");
         assertThat(kafka("topics", "check").out()).contains("as they should be");
         assertThat(kafka("topics", "init").err()).doesNotContain("created");
-        assertThat(kafka("topics", "grow", "--partitions", "13").code())
+        assertThat(kafka("topics", "expand", "--partitions", "13").code())
                 .as("nothing left to do")
                 .isZero();
     }
@@ -146,7 +147,7 @@ class CommandsIT {
                         "world list",
                         "world generate",
                         "topics init",
-                        "topics grow --partitions 48",
+                        "topics expand --partitions 48",
                         "explain --client c --entity e",
                         "replay ../docs/examples/city-readings.csv --mapping ../docs/examples/city-readings.json")
                 .parallel()

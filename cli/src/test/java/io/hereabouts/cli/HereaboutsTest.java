@@ -97,7 +97,7 @@ class HereaboutsTest {
                 "perf world resolve --postgis mysql://h/d?password=x|--postgis is 'mysql://h/d', expected jdbc:postgresql://",
                 "perf world resolve --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected"
                         + " jdbc:postgresql://",
-                "perf world resolve --data no-such-folder|--data no-such-folder: no such directory",
+                "perf world resolve --data no-such-directory|--data no-such-directory: no such directory",
                 "perf papers mapping --entities 0 --neighborhoods 0|--entities is 0, expected 1 to 100000; --neighborhoods is"
                         + " 0",
                 "perf papers mapping --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected"
@@ -105,7 +105,7 @@ class HereaboutsTest {
                 "perf route index --pairs 1 --fan-outs 0|--pairs is 1, expected 1000 to 100000000; --fan-outs is 0",
                 "perf papers synthetic nothing|experiment 'nothing', expected one of rate, subscriptions, size, add-size",
                 "perf papers synthetic --rounds 1 --most 1|--rounds is 1, expected 2 to 100; --most is 1, expected 100 to 1000000",
-                "perf papers berlin --data no-such-folder|--data no-such-folder: no such directory",
+                "perf papers berlin --data no-such-directory|--data no-such-directory: no such directory",
                 "perf smoke --against no-such-file|no-such-file: cannot be read",
                 "perf compare no-such-file|Missing required parameter: 'AFTER'",
                 "perf compare no-such-file no-such-file|no-such-file: cannot be read",
@@ -133,7 +133,7 @@ class HereaboutsTest {
         assertThat(run(("perf " + command + " --postgis jdbc:postgresql://127.0.0.1:1/d?user=u&password=secret")
                         .split(" ", -1)))
                 .isEqualTo(1);
-        assertThat(err.toString().lines()).last().asString().contains("cannot make a database on 127.0.0.1:1");
+        assertThat(err.toString().lines()).last().asString().contains("cannot create a database on 127.0.0.1:1");
         assertThat(err.toString()).doesNotContain("secret");
     }
 
@@ -195,7 +195,7 @@ class HereaboutsTest {
     }
 
     @Test
-    void shouldTellWhatWasRepaired(@TempDir Path directory) throws Exception {
+    void shouldReportWhatWasRepaired(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(
                 directory.resolve("bow.csv"),
                 "id;shape\nbow;POLYGON ((0 0, 1 1, 1 0, 0 1, 0 0))\nline;LINESTRING (1 1, 1 1)\n");
@@ -227,7 +227,7 @@ class HereaboutsTest {
     }
 
     @Test
-    void shouldTellOfAnIdThatIsThereTwice(@TempDir Path directory) throws Exception {
+    void shouldReportADuplicateId(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(
                 directory.resolve("poles.csv"), "id,lon,lat,is\na,1,2,old\nb,1,2,k\na,3,4,new\na,3,4,new\n");
         assertThat(run(

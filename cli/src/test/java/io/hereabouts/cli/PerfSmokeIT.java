@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code perf smoke} as somebody would run it, in a process of its own: in this one a coverage agent slows our classes and
- * not what they are compared with. Its books are those of route, mapping and index.
+ * not what they are compared with. Its invariants are those of route, mapping and index.
  */
 @Tag("perf")
 class PerfSmokeIT {
@@ -37,7 +37,7 @@ class PerfSmokeIT {
                         "\"route, fan-out 1: deliveries\"",
                         "\"route, fan-out 1, 10 neighborhoods: wrong deliveries\"",
                         "\"mapping, 100 neighborhoods of 20, fan-out 10: equal answers\"",
-                        "\"index, FilterIndex, right answers\"");
+                        "\"index, FilterIndex, correct answers\"");
         // the same, compared with ratios that were a tenth
         Path tenth = directory.resolve("tenth.json");
         Files.writeString(

@@ -249,7 +249,7 @@ class WorldCommandsIT {
                 .singleElement()
                 .asString()
                 .startsWith("hereabouts: --svg ")
-                .endsWith("none/picture.svg: cannot be written: no such folder");
+                .endsWith("none/picture.svg: cannot be written: no such directory");
     }
 
     private static void assertUsage(CommandResult result, String why) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Two results of one scenario, an earlier one and a later one. Worse is: a figure with a target that grew beyond the
- * tolerance or is gone, and books that do not balance. Immutable.
+ * tolerance or is gone, and an invariant that is violated. Immutable.
  */
 final class Comparison {
 
@@ -50,7 +50,7 @@ final class Comparison {
     List<String> worse() {
         List<String> worse = new ArrayList<>();
         if (!after.invariantsHold()) {
-            worse.add("the books do not balance");
+            worse.add("an invariant is violated");
         }
         Map<String, Target> now = new LinkedHashMap<>();
         after.targets().forEach(target -> now.put(target.of(), target));
@@ -106,7 +106,7 @@ final class Comparison {
         if (worse.isEmpty()) {
             Report.line(
                     text,
-                    "nothing that has a target is more than %s times what it was; the books balance",
+                    "nothing that has a target is more than %s times what it was; all invariants hold",
                     Report.number(tolerance));
         }
         return text.toString();

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A quick look whether anything became much slower: ratios of small runs against those of an earlier one. Only ratios
- * count, each the best round of the candidate ÷ the best of its baseline: what else runs on the machine makes rounds slower,
- * never faster. A part with a ratio beyond the tolerance is run again, and the best ratio counts, before it is called worse.
+ * Compares ratios of small runs with those of an earlier result. Only ratios count, each the best round of the
+ * candidate ÷ the best of its baseline: what else runs on the machine makes rounds slower, never faster. A part with a
+ * ratio beyond the tolerance is run again, and the best ratio counts, before it is called worse.
  */
 final class Smoke {
 

@@ -57,7 +57,7 @@ final class SmokeCommand extends Benchmark {
                 "index",
                 () -> IndexRounds.run(seed, 1_000_000, 3_000_000, 12, 100_000, progress),
                 List.of(
-                        new Smoke.Ratio("index: heap a pair", "FilterIndex, heap a pair", ""),
+                        new Smoke.Ratio("index: heap per pair", "FilterIndex, heap per pair", ""),
                         new Smoke.Ratio(
                                 "index: CPU of a lookup at fan-out 1, FilterIndex ÷ HashMap",
                                 "FilterIndex, lookup, CPU",
@@ -74,8 +74,8 @@ final class SmokeCommand extends Benchmark {
                 () -> run(ROUTE, List.of()),
                 List.of(new Smoke.Ratio(
                         "route: CPU at fan-out 1, router ÷ identity",
-                        "fan-out 1: router CPU a record",
-                        "fan-out 1: identity CPU a record")));
+                        "fan-out 1: router CPU per record",
+                        "fan-out 1: identity CPU per record")));
         Smoke.run(List.of(index, mapping, route), baseline(), tolerance, progress, result);
     }
 

@@ -60,11 +60,11 @@ class ComparisonTest {
     }
 
     @Test
-    void shouldFindWorseWhatIsGoneAndBooksThatDoNotBalance() {
+    void shouldReportMissingFiguresAndViolatedInvariants() {
         Result gone = result(HERE, "3", 4, Map.of("another", 1.0));
 
         assertThat(Comparison.of(result(2), gone, 1.3).worse())
-                .containsExactly("the books do not balance", "CPU is gone");
+                .containsExactly("an invariant is violated", "CPU is gone");
         assertThat(Comparison.of(gone, result(2), 1.3).text()).contains("another        1.00           -        -  µs");
     }
 

@@ -32,14 +32,14 @@ class DatabaseBenchmarksIT {
         assertThat(result.targets()).hasSize(13 + 9);
     }
 
-    /** The shapes themselves need more time than a test has: {@code perf paper} exits 1 if they are others. */
+    /** The shapes themselves need more time than a test has: {@code perf papers synthetic} exits 1 if they are others. */
     @Test
     void shouldRepeatTheExperimentsOfThePaper() throws Exception {
         Result result = Benchmarks.run("papers synthetic --rounds 2 --millis 20 --most 100 --entities 2000");
 
         Benchmarks.assertValid(result);
         assertThat(result.invariants())
-                .contains(new Invariant("size, 100 entities of a filter: right answers", 100, 100));
+                .contains(new Invariant("size, 100 entities of a filter: correct answers", 100, 100));
         assertThat(result.targets()).hasSize(7 * 3);
         assertThat(result.targets())
                 .filteredOn(target -> target.unit().equals("points"))

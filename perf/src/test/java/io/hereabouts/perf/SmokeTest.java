@@ -67,11 +67,11 @@ class SmokeTest {
         Result result = run(before(2), part(new Double[] {4.0}, new Double[] {3.5}, new Double[] {3.0}));
 
         assertThat(Comparison.of(before(2), result, 1.3).worse())
-                .containsExactly("the books do not balance", "a ÷ b: 3.00 instead of 2.00 ×");
+                .containsExactly("an invariant is violated", "a ÷ b: 3.00 instead of 2.00 ×");
     }
 
     @Test
-    void shouldNotForgetBooksOfAnEarlierAttempt() throws Exception {
+    void shouldKeepTheInvariantsOfAnEarlierAttempt() throws Exception {
         Result result = run(before(2), part(new Double[] {4.0}, new Double[] {2.5}));
 
         assertThat(result.invariantsHold()).isFalse();

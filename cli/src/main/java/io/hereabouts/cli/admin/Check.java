@@ -4,7 +4,7 @@ import io.hereabouts.replay.mqtt.MqttFailures;
 import java.util.Locale;
 
 /**
- * One thing that was looked at.
+ * The outcome of one check of {@code doctor}.
  *
  * @param name what it was
  * @param detail a figure if it is fine, else what is wrong and what to do
@@ -12,7 +12,7 @@ import java.util.Locale;
  */
 record Check(String name, State state, String detail, long millis) {
 
-    /** How it was found. */
+    /** The verdict. */
     enum State {
         OK,
         FAILED,
@@ -24,19 +24,19 @@ record Check(String name, State state, String detail, long millis) {
         }
     }
 
-    /** What is looked at; what it throws is what is wrong. */
-    interface Look {
-        /** A figure. */
-        String look() throws Exception;
+    /** Performs a check; an exception means that it failed. */
+    interface Probe {
+        /** Returns the detail to show. */
+        String run() throws Exception;
     }
 
-    /** Looks now. */
-    static Check of(String name, Look look) throws InterruptedException {
+    /** Runs the probe. */
+    static Check of(String name, Probe probe) throws InterruptedException {
         long begin = System.nanoTime();
         State state;
         String detail;
         try {
-            detail = look.look();
+            detail = probe.run();
             state = State.OK;
         } catch (InterruptedException e) {
             throw e;

@@ -21,8 +21,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.locationtech.jts.geom.Coordinate;
 
 /**
- * Looks at a system from outside, from Kafka to a whole round trip, in an order in which each thing needs only those
- * before it. Changes no setting, no Kafka topic and no entity; its subscriptions end with it. For one thread, once.
+ * Checks a system from outside, from Kafka to a whole round trip, each check depending only on those before it. Changes
+ * no setting, no Kafka topic and no entity; its subscriptions end with it. For one thread, once.
  */
 final class Doctor {
 
@@ -41,35 +41,35 @@ final class Doctor {
     }
 
     List<Check> examine() throws InterruptedException {
-        boolean kafka = look("kafka", this::kafka);
-        boolean topics = look("topics", kafka, "Kafka", this::topics);
+        boolean kafka = check("kafka", this::kafka);
+        boolean topics = check("topics", kafka, "Kafka", this::topics);
         if (wiring.settings().world().kind() == StackSettings.Kind.POSTGIS) {
-            look("postgis", this::postgis);
+            check("postgis", this::postgis);
         } else if (kafka) {
-            look("world", topics, "topics", this::world);
+            check("world", topics, "topics", this::world);
         }
-        boolean edge = look("edge", this::edge);
-        boolean resolver = look("resolver", kafka && edge, kafka ? "edge" : "Kafka", this::resolver);
-        boolean router = look("router", resolver, "resolver", this::router);
+        boolean edge = check("edge", this::edge);
+        boolean resolver = check("resolver", kafka && edge, kafka ? "edge" : "Kafka", this::resolver);
+        boolean router = check("router", resolver, "resolver", this::router);
         if (router && entity.isEmpty()) {
             checks.add(Check.skipped("round trip", "the world is empty: see 'hereabouts world import --help'"));
         } else {
-            look("round trip", router, "router", this::roundTrip);
+            check("round trip", router, "router", this::roundTrip);
         }
         return checks;
     }
 
-    private boolean look(String name, Check.Look look) throws InterruptedException {
-        Check check = Check.of(name, look);
+    private boolean check(String name, Check.Probe probe) throws InterruptedException {
+        Check check = Check.of(name, probe);
         checks.add(check);
         return check.isOk();
     }
 
-    private boolean look(String name, boolean possible, String first, Check.Look look) throws InterruptedException {
+    private boolean check(String name, boolean possible, String first, Check.Probe probe) throws InterruptedException {
         if (possible) {
-            return look(name, look);
+            return check(name, probe);
         }
-        checks.add(Check.skipped(name, "see to the " + first + " first"));
+        checks.add(Check.skipped(name, "fix the " + first + " first"));
         return false;
     }
 
@@ -100,12 +100,12 @@ final class Doctor {
     }
 
     private String postgis() throws Exception {
-        PostgisStatus look = PostgisStatus.read(wiring.postgis());
-        if (look.pending() > 0) {
+        PostgisStatus status = PostgisStatus.read(wiring.postgis());
+        if (status.pending() > 0) {
             throw new FailedException(
-                    look.pending() + " migrations are to be made: start a resolver, or run 'hereabouts world list'");
+                    status.pending() + " migrations are to be made: start a resolver, or run 'hereabouts world list'");
         }
-        entity = look.entity();
+        entity = status.entity();
         return wiring.postgis()
                 + entity.map(found -> " has for example " + found.id()).orElse(" is empty");
     }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "doctor",
         description = {
-            "Checks Kafka, its topics, the world, edge, resolver and router, and sends a publication the whole way.",
+            "Checks Kafka, its topics, the world, edge, resolver and router, and makes a round trip with a publication.",
             "One line each: ok, FAILED with what to do, or skipped. Exit code 0 if nothing failed, else 1."
         })
 public final class DoctorCommand implements Callable<Integer> {

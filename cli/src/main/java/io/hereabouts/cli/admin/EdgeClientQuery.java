@@ -15,7 +15,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** What an edge says of a client, over HTTP. */
+/** Fetches an edge's report on a client, over HTTP. */
 final class EdgeClientQuery {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -45,7 +45,7 @@ final class EdgeClientQuery {
         return uri;
     }
 
-    static Answer ask(URI edge, String client) throws InterruptedException {
+    static Answer fetch(URI edge, String client) throws InterruptedException {
         URI url = edge.resolve(ClientLookup.PATH);
         try {
             HttpResponse<String> answer = HttpClient.newBuilder()
@@ -58,20 +58,20 @@ final class EdgeClientQuery {
                                     .build(),
                             BodyHandlers.ofString());
             return switch (answer.statusCode()) {
-                case FOUND -> told(url, new ObjectMapper().readTree(answer.body()));
-                case NONE -> silent(url + " knows no such client, or is no edge");
+                case FOUND -> summarize(url, new ObjectMapper().readTree(answer.body()));
+                case NONE -> noReport(url + " knows no such client, or is no edge");
                 default ->
-                    silent(url + " answers " + answer.statusCode() + ": "
+                    noReport(url + " answers " + answer.statusCode() + ": "
                             + answer.body().strip());
             };
         } catch (JsonProcessingException e) {
-            return silent(url + " does not answer in JSON");
+            return noReport(url + " does not answer in JSON");
         } catch (IOException e) {
-            return silent(url + " does not answer (" + e.getClass().getSimpleName() + ")");
+            return noReport(url + " does not answer (" + e.getClass().getSimpleName() + ")");
         }
     }
 
-    private static Answer told(URI url, JsonNode report) {
+    private static Answer summarize(URI url, JsonNode report) {
         JsonNode deliveries = report.path("deliveries");
         JsonNode drop = report.path("lastDrop");
         return new Answer(
@@ -87,7 +87,7 @@ final class EdgeClientQuery {
                                         + drop.path("at").asText()));
     }
 
-    private static Answer silent(String why) {
+    private static Answer noReport(String why) {
         return new Answer(NullNode.getInstance(), why + "; --edge-http names where an edge has its metrics and health");
     }
 }

@@ -84,7 +84,7 @@ public final class ExplainCommand implements Callable<Integer> {
         } catch (TimeoutException e) {
             throw new FailedException("Kafka at " + wiring.kafka().bootstrapServers() + ": " + e.getMessage());
         }
-        EdgeClientQuery.Answer edge = EdgeClientQuery.ask(http, client);
+        EdgeClientQuery.Answer edge = EdgeClientQuery.fetch(http, client);
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             out.println(Json.of(new Explained(paths, edge.report())));

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
         name = "password",
         mixinStandardHelpOptions = true,
         description = {
-            "Prints the hash of a password for the security file (Argon2id); see docs/security.md.",
+            "Prints the hash of a password for the security file (Argon2id); see docs/guides/security.md.",
             "Asks for the password at a terminal, else reads the first line of the standard input."
         })
 public final class PasswordCommand implements Callable<Integer> {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "topics",
         mixinStandardHelpOptions = true,
-        description = "Creates and checks the Kafka topics, and lets them grow.",
+        description = "Creates and checks the Kafka topics, and adds partitions.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {TopicsCommand.Init.class, TopicsCommand.Check.class, TopicsExpandCommand.class})
 public final class TopicsCommand {

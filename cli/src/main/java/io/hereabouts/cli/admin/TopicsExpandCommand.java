@@ -20,14 +20,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code topics grow}: more partitions for a system that runs. */
+/** {@code topics expand}: more partitions for a system that runs. */
 @Command(
-        name = "grow",
+        name = "expand",
         mixinStandardHelpOptions = true,
         description = {
             "Moves a running system to more partitions.",
-            "Edges, routers and resolvers go on meanwhile: nothing is lost and the order of each entity stays. After"
-                    + " Ctrl-C or a kill the same command goes on where it was."
+            "Edges, routers and resolvers keep running: nothing is lost and the order of each entity stays. After"
+                    + " Ctrl-C or a kill the same command resumes."
         })
 final class TopicsExpandCommand implements Callable<Integer> {
 
@@ -40,7 +40,7 @@ final class TopicsExpandCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "say what would be done, and do nothing")
     private boolean dryRun;
 
-    @Option(names = "--abort", description = "take back a growth that has not switched yet")
+    @Option(names = "--abort", description = "roll back an expansion that has not switched yet")
     private boolean abort;
 
     @Option(
@@ -71,40 +71,41 @@ final class TopicsExpandCommand implements Callable<Integer> {
         Wiring wiring = Wiring.of(settings);
         Connections.kafka(settings);
         PrintWriter out = spec.commandLine().getOut();
-        try (PartitionExpansion growth = new PartitionExpansion(wiring, without, Duration.ofSeconds(timeout), line -> {
-            out.println(line);
-            out.flush();
-        })) {
+        try (PartitionExpansion expansion =
+                new PartitionExpansion(wiring, without, Duration.ofSeconds(timeout), line -> {
+                    out.println(line);
+                    out.flush();
+                })) {
             if (dryRun) {
-                explain(growth, out);
+                explain(expansion, out);
             } else if (abort) {
-                growth.abort();
+                expansion.abort();
             } else {
-                growth.to(partitions);
+                expansion.to(partitions);
             }
             return 0;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         } catch (TimeoutException e) {
-            throw new FailedException(e.getMessage() + "; run the same command again to go on");
+            throw new FailedException(e.getMessage() + "; run the same command again to resume");
         }
     }
 
-    private void explain(PartitionExpansion growth, PrintWriter out) throws Exception {
-        Generations now = growth.now();
+    private void explain(PartitionExpansion expansion, PrintWriter out) throws Exception {
+        Generations now = expansion.now();
         out.println("now: " + now.current()
                 + now.next()
-                        .map(next -> ", growing to " + next + (now.switching() ? ", to which publications go" : ""))
+                        .map(next -> ", expanding to " + next + (now.switching() ? ", to which publications go" : ""))
                         .orElse(""));
-        out.println("edges that are waited for: " + String.join(", ", growth.edges()));
+        out.println("edges that are waited for: " + String.join(", ", expansion.edges()));
         if (abort) {
             out.println("would remove "
-                    + now.next().map(Generation::toString).orElse("what an earlier growth has left, if anything"));
+                    + now.next().map(Generation::toString).orElse("what an earlier expansion has left, if anything"));
             return;
         }
         Generation next = now.next().orElse(now.following(partitions));
         out.println("would do, where it is not done yet:");
-        out.println("  1. make the Kafka topics of " + next);
+        out.println("  1. create the Kafka topics of " + next);
         out.println("  2. let resolvers fill it, and wait until all interests of all edges are active in it");
         out.println("  3. let edges publish to it, and make publications of " + now.current() + " refuse writes");
         out.println("  4. wait until all of " + now.current() + " is routed, then route " + next);

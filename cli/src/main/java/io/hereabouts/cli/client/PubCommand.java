@@ -131,8 +131,8 @@ public final class PubCommand implements Callable<Integer> {
         } catch (Mqtt5MessageException e) {
             throw new FailedException("refused: " + MqttFailures.of(e));
         } catch (RuntimeException e) {
-            Throwable told = end.get();
-            throw new FailedException("not published: " + MqttFailures.of(told == null ? e : told));
+            Throwable cause = end.get();
+            throw new FailedException("not published: " + MqttFailures.of(cause == null ? e : cause));
         }
     }
 

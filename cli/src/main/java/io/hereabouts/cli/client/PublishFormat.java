@@ -12,7 +12,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** How a received publication is printed. */
+/** Formats a received publication. */
 final class PublishFormat {
 
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -82,7 +82,7 @@ public final class SubCommand implements Callable<Integer> {
             description = "print the topic name before the payload")
     private boolean verbose;
 
-    @Option(names = "--json", description = "print one JSON object a publication")
+    @Option(names = "--json", description = "print one JSON object per publication")
     private boolean json;
 
     @Spec

@@ -11,7 +11,7 @@ import io.hereabouts.schemas.settings.StackSettings;
 import java.time.Duration;
 import java.util.List;
 
-/** Opens what a command works with, and says within seconds if Kafka does not answer. No state. */
+/** Opens Kafka or the world for a command, and fails within seconds if Kafka is unreachable. No state. */
 public final class Connections {
 
     /** How long a command waits until it has read the world from Kafka. */

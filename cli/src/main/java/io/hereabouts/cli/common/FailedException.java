@@ -1,6 +1,6 @@
 package io.hereabouts.cli.common;
 
-/** Something outside did not work out: exit code 1. */
+/** A command failed for an external reason: exit code 1. */
 public final class FailedException extends Exception {
 
     private static final long serialVersionUID = 1L;

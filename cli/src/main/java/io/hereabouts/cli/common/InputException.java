@@ -21,7 +21,7 @@ public final class InputException extends Exception {
 
     /** What is wrong with a file that cannot be written, for a person. */
     public static InputException unwritable(Object file, IOException e) {
-        return new InputException(file + ": cannot be written: " + why(e, "no such folder"));
+        return new InputException(file + ": cannot be written: " + why(e, "no such directory"));
     }
 
     /** Returns the supplier's value; its {@link IllegalArgumentException} becomes wrong input, after this prefix. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How a command connects to an edge; the flags are those of mosquitto_sub and mosquitto_pub. */
+/** The options for connecting to an edge; the flags are those of mosquitto_sub and mosquitto_pub. */
 public final class MqttOptions {
 
     private static final int MAX_16_BITS = 65_535;

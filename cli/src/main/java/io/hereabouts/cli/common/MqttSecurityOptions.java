@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who a command is to an edge, and how it knows that it is the right edge; the flags are those of mosquitto_pub. */
+/** The options for credentials and TLS; the flags are those of mosquitto_pub. */
 public final class MqttSecurityOptions {
 
     @Option(

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Files in PEM, which other MQTT clients take, as Java's TLS wants them. No state. */
+/** Loads PEM files as key and trust managers. No state. */
 final class PemFiles {
 
     private static final Pattern KEY =

@@ -19,7 +19,7 @@ public final class SettingsOptions {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "a setting, e.g. topics.partitions=48; see docs/configuration.md")
+            description = "a setting, e.g. topics.partitions=48; see docs/reference/configuration.md")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(

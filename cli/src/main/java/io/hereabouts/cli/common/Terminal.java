@@ -6,7 +6,7 @@ import java.util.Optional;
 import me.tongfei.progressbar.DelegatingProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBarBuilder;
 
-/** The person at the terminal, if there is one. */
+/** The interactive terminal, if there is one. */
 public final class Terminal {
 
     private static final int CONSOLE_IS_NEVER_NULL = 22;

@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Exit code 0: done; 1: it did not work out: the other side failed or refused publications, a file broke off,"
+            "Exit code 0: done; 1: failure: the other side failed or refused publications, a file broke off,"
                     + " or no line was good; 2: wrong use, mapping or file.",
             "TIME is 2024-03-31T05:00+02:00, or without offset in the time zone of the mapping, or a date."
         })
@@ -71,7 +71,7 @@ public final class ReplayCommand implements Callable<Integer> {
             names = "--mapping",
             required = true,
             paramLabel = "FILE",
-            description = "what the columns mean, JSON; see docs/replay.md")
+            description = "what the columns mean, JSON; see docs/guides/replay.md")
     private Path mapping = Path.of("");
 
     @Option(

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which rows {@code replay} publishes, and when. */
+/** The options for the window and pace of {@code replay}. */
 final class ReplayOptions {
 
     @Option(

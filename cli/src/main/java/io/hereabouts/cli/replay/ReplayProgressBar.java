@@ -11,7 +11,7 @@ import java.util.Map;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarStyle;
 
-/** How a replay goes: a bar with the rate, and a line for each row that is wrong or remarkable. */
+/** Shows the progress of a replay: a bar with the rate, and a line for each invalid row or warning. */
 final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
 
     private static final int BAD_SHOWN = 20;
@@ -25,7 +25,7 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
             .showSpeed()
             .setStyle(ProgressBarStyle.ASCII)
             .build();
-    private final Map<String, Integer> told = new HashMap<>();
+    private final Map<String, Integer> printed = new HashMap<>();
 
     ReplayProgressBar(PrintWriter err) {
         this.err = err;
@@ -33,16 +33,16 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
 
     @Override
     public void badLine(Path file, long line, String reason) {
-        tell("bad", BAD_SHOWN, file, line, reason);
+        print("bad", BAD_SHOWN, file, line, reason);
     }
 
     @Override
     public void warning(Path file, long line, RowWarning warning) {
-        tell(warning.tag(), WARNINGS_SHOWN, file, line, warning.text());
+        print(warning.tag(), WARNINGS_SHOWN, file, line, warning.text());
     }
 
-    private void tell(String kind, int shown, Path file, long line, String text) {
-        int count = told.merge(kind, 1, Integer::sum);
+    private void print(String kind, int shown, Path file, long line, String text) {
+        int count = printed.merge(kind, 1, Integer::sum);
         if (count <= shown) {
             err.println(file + ":" + line + ": " + text + (count == shown ? "; further ones are only counted" : ""));
             err.flush();

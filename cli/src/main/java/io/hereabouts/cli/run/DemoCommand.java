@@ -30,12 +30,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code demo}: everything at once, with a made-up city. */
+/** {@code demo}: everything at once, with a generated city. */
 @Command(
         name = "demo",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows the whole way with a made-up city.",
+            "Shows the whole path with a generated city.",
             "Starts the embedded stack, subscribes three neighborhoods and a plain topic filter, publishes readings of the"
                     + " city's detectors and prints what arrives. Exit code 0 if all that was expected came."
         })
@@ -51,7 +51,7 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--rate",
             paramLabel = "N",
             defaultValue = "5",
-            description = "readings a second; default ${DEFAULT-VALUE}")
+            description = "readings per second; default ${DEFAULT-VALUE}")
     private int rate;
 
     @Option(
@@ -114,11 +114,8 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private Duration limit() throws InputException {
-        try {
-            return duration == null ? Duration.ofDays(36_500) : DurationConverter.parse(duration);
-        } catch (IllegalArgumentException e) {
-            throw new InputException("--for: " + e.getMessage());
-        }
+        return InputException.checked(
+                "--for: ", () -> duration == null ? Duration.ofDays(36_500) : DurationConverter.parse(duration));
     }
 
     private void print(String line) {

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Where an edge listens, for a person. No state. */
+/** Formats the listeners of an edge. No state. */
 final class ListenerText {
 
     private ListenerText() {}

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         name = "up",
         mixinStandardHelpOptions = true,
         description =
-                "Runs Kafka, resolver, router and an edge in this process, with its data in a folder, until Ctrl-C.")
+                "Runs Kafka, resolver, router and an edge in this process, with its data in a directory, until Ctrl-C.")
 public final class UpCommand implements Callable<Integer> {
 
     @Mixin

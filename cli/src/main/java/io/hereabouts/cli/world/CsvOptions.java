@@ -5,7 +5,7 @@ import java.nio.charset.Charset;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How CSV files are laid out; that there is a geometry column makes a file CSV. */
+/** The options for the layout of CSV files; a geometry column makes a file CSV. */
 final class CsvOptions {
 
     @Option(names = "--lon", paramLabel = "COLUMN", description = "CSV: column of the longitude")

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Which files {@code world import} reads, and by which rules. */
+/** The options for the sources and rules of {@code world import}. */
 final class ImportOptions {
 
     @Parameters(
@@ -35,7 +35,7 @@ final class ImportOptions {
     @Option(
             names = "--manifest",
             paramLabel = "FILE",
-            description = "JSON that names files and rules; see docs/world.md")
+            description = "JSON that names files and rules; see docs/guides/world-model.md")
     private @Nullable Path manifest;
 
     @Option(
@@ -65,7 +65,7 @@ final class ImportOptions {
     @Option(
             names = "--osm-mapping",
             paramLabel = "FILE",
-            description = "categories by OpenStreetMap tags, by rules of your own; see docs/world.md")
+            description = "categories by OpenStreetMap tags, by rules of your own; see docs/guides/world-model.md")
     private @Nullable Path osmMapping;
 
     @Mixin
@@ -75,26 +75,26 @@ final class ImportOptions {
     private QueryOptions query;
 
     @Option(
-            names = "--repeated-ids",
+            names = "--duplicate-ids",
             paramLabel = "last|first|refuse",
             defaultValue = "last",
             description = "which feature of an id counts; default ${DEFAULT-VALUE}")
-    private Repeated repeated = Repeated.LAST;
+    private DuplicateIds duplicateIds = DuplicateIds.LAST;
 
-    @Option(names = "--repair", description = "mend invalid geometries as far as that is possible; they are counted")
+    @Option(names = "--repair", description = "repair invalid geometries as far as that is possible; they are counted")
     private boolean repair;
 
     @Spec
     private CommandSpec spec;
 
-    private enum Repeated {
+    private enum DuplicateIds {
         LAST(ImportRules.DuplicateIds.LAST_WINS),
         FIRST(ImportRules.DuplicateIds.FIRST_WINS),
         REFUSE(ImportRules.DuplicateIds.REFUSE);
 
         private final ImportRules.DuplicateIds rule;
 
-        Repeated(ImportRules.DuplicateIds rule) {
+        DuplicateIds(ImportRules.DuplicateIds rule) {
             this.rule = rule;
         }
     }
@@ -122,7 +122,7 @@ final class ImportOptions {
             }
             CsvLayout layout = csv.layout();
             CategoryRule categories = categories(layout);
-            ImportRules rules = new ImportRules(new IdRule(id, idPrefix), categories, repeated.rule, repair);
+            ImportRules rules = new ImportRules(new IdRule(id, idPrefix), categories, duplicateIds.rule, repair);
             if (query.isGiven()) {
                 return List.of(query.query(rules));
             }

@@ -9,7 +9,9 @@ import java.util.Set;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarStyle;
 
-/** How an import goes: a bar over the bytes of the files, and a line for each feature that is or was wrong. */
+/**
+ * Shows the progress of an import: a bar over the bytes of the files, and a line for each invalid or repaired feature.
+ */
 final class ImportProgressBar implements WorldImport.Progress, AutoCloseable {
 
     private static final int SHOWN = 20;
@@ -21,8 +23,8 @@ final class ImportProgressBar implements WorldImport.Progress, AutoCloseable {
             .setUnit(" MiB", 1 << 20)
             .setStyle(ProgressBarStyle.ASCII)
             .build();
-    private final Set<String> filesWithRepeatedIds = new HashSet<>();
-    private long told;
+    private final Set<String> filesWithDuplicateIds = new HashSet<>();
+    private long printed;
 
     ImportProgressBar(PrintWriter err) {
         this.err = err;
@@ -37,14 +39,14 @@ final class ImportProgressBar implements WorldImport.Progress, AutoCloseable {
 
     @Override
     public void repaired(String file, Feature.Entity feature) {
-        tell(file + ", " + feature.position() + ", " + feature.entity().id() + ": repaired: " + feature.repaired());
+        print(file + ", " + feature.position() + ", " + feature.entity().id() + ": repaired: " + feature.repaired());
     }
 
     /** Once a file: where ids repeat by nature, as those of detectors with many lanes, they would hide what is wrong. */
     @Override
     public void repeated(String file, Feature.Entity feature) {
-        if (filesWithRepeatedIds.add(file)) {
-            tell(
+        if (filesWithDuplicateIds.add(file)) {
+            print(
                     file + ", " + feature.position() + ", " + feature.entity().id()
                             + ": the id was there before, this feature replaces the earlier one; further ones are only counted");
         }
@@ -52,13 +54,13 @@ final class ImportProgressBar implements WorldImport.Progress, AutoCloseable {
 
     @Override
     public void bad(String file, Feature.Bad feature) {
-        tell(file + ", " + feature.position() + (feature.id() == null ? "" : ", " + feature.id()) + ": "
+        print(file + ", " + feature.position() + (feature.id() == null ? "" : ", " + feature.id()) + ": "
                 + feature.reason());
     }
 
-    private void tell(String line) {
-        if (++told <= SHOWN) {
-            err.println(line + (told == SHOWN ? "; further ones are only counted" : ""));
+    private void print(String line) {
+        if (++printed <= SHOWN) {
+            err.println(line + (printed == SHOWN ? "; further ones are only counted" : ""));
             err.flush();
         }
     }

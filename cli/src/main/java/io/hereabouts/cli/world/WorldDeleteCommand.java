@@ -63,11 +63,8 @@ final class WorldDeleteCommand implements Callable<Integer> {
     }
 
     private Set<EntityId> ids() throws InputException {
-        try {
-            return given.stream().map(EntityId::of).collect(Collectors.toCollection(TreeSet::new));
-        } catch (IllegalArgumentException e) {
-            throw new InputException(String.valueOf(e.getMessage()));
-        }
+        return InputException.checked(
+                "", () -> given.stream().map(EntityId::of).collect(Collectors.toCollection(TreeSet::new)));
     }
 
     private static void requireKnown(Set<EntityId> ids, StackSettings settings, Wiring wiring) throws Exception {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "generate",
         mixinStandardHelpOptions = true,
-        description = "Makes up a city: zones, roads, car parks, detectors; the same for the same seed and size.")
+        description = "Generates a city: zones, roads, car parks, detectors; the same for the same seed and size.")
 final class WorldGenerateCommand implements Callable<Integer> {
 
     @Mixin
@@ -46,12 +46,7 @@ final class WorldGenerateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        SeededCity city;
-        try {
-            city = SeededCity.generate(seed, size);
-        } catch (IllegalArgumentException e) {
-            throw new InputException("--size: " + e.getMessage());
-        }
+        SeededCity city = InputException.checked("--size: ", () -> SeededCity.generate(seed, size));
         StackSettings settings = options.load();
         try (WorldTarget target = Connections.target(settings, Wiring.of(settings))) {
             for (PhysicalEntity entity : city.entities()) {

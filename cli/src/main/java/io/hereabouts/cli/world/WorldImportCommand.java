@@ -71,7 +71,7 @@ final class WorldImportCommand implements Callable<Integer> {
 
     private record Outcome(
             long entities,
-            long repeated,
+            long duplicates,
             long repaired,
             long bad,
             long incomplete,
@@ -180,8 +180,8 @@ final class WorldImportCommand implements Callable<Integer> {
                 + outcome.bad + " features refused"
                 + (outcome.incomplete > 0 ? " (" + outcome.incomplete + " incomplete)" : "")
                 + ", " + outcome.skipped + " left out");
-        if (outcome.repeated > 0) {
-            out.println(outcome.repeated + " of them have an id that was in their file before: the last one counts");
+        if (outcome.duplicates > 0) {
+            out.println(outcome.duplicates + " of them have an id that was in their file before: the last one counts");
         }
         if (deleteMissing) {
             out.println(outcome.deleted + " of " + outcome.missing + " missing entities deleted");

@@ -89,10 +89,7 @@ final class WorldListCommand implements Callable<Integer> {
     }
 
     private @Nullable Category category() throws InputException {
-        try {
-            return category == null ? null : Category.of(category);
-        } catch (IllegalArgumentException e) {
-            throw new InputException("--category: " + e.getMessage());
-        }
+        String path = category;
+        return path == null ? null : InputException.checked("--category: ", () -> Category.of(path));
     }
 }

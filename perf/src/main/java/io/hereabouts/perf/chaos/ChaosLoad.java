@@ -125,7 +125,7 @@ final class ChaosLoad implements AutoCloseable {
         return edgeOf(CityClients.number(client), edges) == edge;
     }
 
-    /** Begins a new page; nothing of the last one is to be under way. For the thread that publishes. */
+    /** Begins a new fault window; nothing of the last one is to be in flight. For the thread that publishes. */
     FaultWindow nextWindow() {
         window = new FaultWindow(oracle, next);
         return window;
@@ -150,7 +150,7 @@ final class ChaosLoad implements AutoCloseable {
         by.publish(current, number, publication.topic(), String.valueOf(publication.entity()));
     }
 
-    /** Concludes what time tells. For any thread. */
+    /** Settles QoS 0 publications that are old enough. For any thread. */
     void settleQos0() {
         long now = System.nanoTime();
         publishers.forEach(p -> p.settleQos0(now));
@@ -213,12 +213,12 @@ final class ChaosLoad implements AutoCloseable {
         return sessionsLost.get();
     }
 
-    /** Copies that came a first time after their page was closed: of publications in doubt, or counted as dropped. */
+    /** Copies that came a first time after their fault window was closed: of publications in doubt, or counted as dropped. */
     long late() {
         return late.get();
     }
 
-    /** Copies of this QoS that came again after their page was closed. */
+    /** Copies of this QoS that came again after their fault window was closed. */
     long lateDuplicates(int qos) {
         return lateDuplicates.get(qos);
     }

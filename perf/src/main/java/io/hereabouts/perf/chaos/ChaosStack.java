@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Kafka, perhaps PostGIS, a resolver, routers and edges that keep their sessions, each a process of its own; clients come to
- * an edge through a line that can be cut. Everything ends when it is closed. For one thread.
+ * an edge through a proxy that can be cut. Everything ends when it is closed. For one thread.
  */
 final class ChaosStack implements AutoCloseable {
 
@@ -103,7 +103,7 @@ final class ChaosStack implements AutoCloseable {
             progress.line("starting PostGIS");
             postgis = keep(PrivateCluster.start());
             settings.put("world.kind", "postgis");
-            settings.put("world.postgis.url", postgis.newDatabase("ledger"));
+            settings.put("world.postgis.url", postgis.newDatabase("chaos"));
             settings.put("world.postgis.user", postgis.user());
             settings.put("world.postgis.password", "");
         }
@@ -161,7 +161,7 @@ final class ChaosStack implements AutoCloseable {
         return new MqttAddress(LOOPBACK, proxies.get(edge).port());
     }
 
-    /** The line between an edge and its clients. */
+    /** The proxy between an edge and its clients. */
     FaultProxy proxy(int edge) {
         return proxies.get(edge);
     }

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * {@code perf ledger}: a schedule of faults under a steady load, and the books of it. Each fault has a page of its own, which
- * is closed when the stack is well again and nothing is under way.
+ * Runs a schedule of faults under a steady load, with delivery accounting. Each fault has a {@link FaultWindow}, which
+ * is closed when the stack has recovered and nothing is in flight.
  */
 final class ChaosTest {
 
@@ -32,11 +32,11 @@ final class ChaosTest {
     /** Nothing having come for so long means that nothing of QoS 0 will. */
     private static final Duration QUIET = Duration.ofSeconds(3);
 
-    /** So long a stack may take to be well again, of itself; and so long copies may be under way. */
+    /** So long a stack may take to recover by itself; and so long copies may be in flight. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /**
-     * What was handed over in a commit interval of 1 s, with as much again because the machine may be slow. What is under way to an
+     * What was handed over in a commit interval of 1 s, with as much again because the machine may be slow. What is in flight to an
      * edge or its clients is less.
      */
     private static final double IN_DOUBT_SECONDS = 2;
@@ -103,18 +103,18 @@ final class ChaosTest {
         FaultWindow window = publishLoop.begin();
         long due = begin + TimeUnit.SECONDS.toNanos(step.at());
         TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
-        await(step, "calm before it", () -> isStable(window.begin()));
+        await(step, "stable before the fault", () -> isStable(window.begin()));
         counters.scrape(stack.edges());
         long then = System.nanoTime();
         FaultInjector.inject(step, stack, () -> counters.scrape(stack.edges()));
-        await(step, "well after it", () -> stack.problem().isEmpty());
-        long well = System.nanoTime();
-        await(step, "calm after it", () -> isStable(well));
-        double recovery = Math.max(well, publishLoop.lastLate()) - then;
+        await(step, "ready after the fault", () -> stack.problem().isEmpty());
+        long ready = System.nanoTime();
+        await(step, "stable after the fault", () -> isStable(ready));
+        double recovery = Math.max(ready, publishLoop.lastLate()) - then;
         publishLoop.pause();
         double seconds = window.seconds();
         if (!settles(window)) {
-            giveUp(step, "all of QoS 1 and 2 came, each publisher being answered");
+            giveUp(step, "all QoS 1 and 2 messages acknowledged and delivered");
         }
         close(step, window, then, seconds, recovery / 1e9);
     }
@@ -123,7 +123,7 @@ final class ChaosTest {
         return publishLoop.watched() - Math.max(publishLoop.lastLate(), since) > STABLE.toNanos();
     }
 
-    /** Waits for what is under way; whether all of QoS 1 and 2 came. */
+    /** Waits for what is in flight; whether all of QoS 1 and 2 came. */
     private boolean settles(FaultWindow window) throws InterruptedException {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() - end < 0) {
@@ -151,18 +151,18 @@ final class ChaosTest {
                         client -> ChaosLoad.isOf(client, step.part().index(), ChaosStack.EDGES));
         List<QosTotals> perQos = window.close(inWindow, cut);
         recoveries.computeIfAbsent(step.fault(), f -> new ArrayList<>()).add(recovery);
-        progress.line(String.format(
-                Locale.ROOT, "%2d  %s: well and nothing late after %.1f s", step.number(), step.what(), recovery));
+        progress.line(
+                String.format(Locale.ROOT, "%2d  %s: recovered after %.1f s", step.number(), step.what(), recovery));
         List<String> lines = new ArrayList<>(window.violations());
         for (QosTotals totals : perQos) {
-            double perSecond = (totals.expected() + totals.doubtful()) / seconds;
+            double perSecond = (totals.expected() + totals.inDoubt()) / seconds;
             long bound = Math.round(perSecond * IN_DOUBT_SECONDS / ChaosStack.EDGES);
             sums.set(totals.qos(), sums.get(totals.qos()).plus(totals));
             progress.line("    " + totals);
             lines.addAll(totals.violations(step.fault(), bound));
         }
         window.missed().stream().limit(LINES_SHOWN).forEach(line -> progress.line("    missing: " + line));
-        lines.stream().limit(LINES_SHOWN).forEach(line -> progress.line("    WRONG: " + line));
+        lines.stream().limit(LINES_SHOWN).forEach(line -> progress.line("    VIOLATION: " + line));
         lines.forEach(line -> violations.add("step " + step.number() + ", " + step.what() + ": " + line));
     }
 
@@ -170,31 +170,32 @@ final class ChaosTest {
         for (QosTotals totals : sums) {
             result.note(totals.toString());
         }
-        result.note(load.late()
-                + " copies came after their page was closed, of publications in doubt or counted as dropped");
-        violations.stream().limit(2L * LINES_SHOWN).forEach(line -> result.note("WRONG: " + line));
+        result.note(
+                load.late()
+                        + " copies arrived after their fault window was closed, of publications in doubt or counted as dropped");
+        violations.stream().limit(2L * LINES_SHOWN).forEach(line -> result.note("VIOLATION: " + line));
         result.figure(Measurement.single("run", "s", seconds))
                 .figure(Measurement.single("publications", "", load.published()));
-        recoveries.forEach((fault, times) ->
-                result.figure(new Measurement(fault + ", from the fault until well and nothing late", "s", times)));
+        recoveries.forEach((fault, times) -> result.figure(new Measurement(fault + ", recovery time", "s", times)));
         for (QosTotals totals : sums) {
             String name = "QoS " + totals.qos();
             totals.dropped().forEach((reason, count) -> result.figure(copies(name + ", dropped: " + reason, count)));
-            result.figure(copies(name + ", in doubt", totals.doubtful()))
+            result.figure(copies(name + ", in doubt", totals.inDoubt()))
                     .figure(copies(
-                            name + ", repeats with the same publication-id",
+                            name + ", duplicates with the same publication-id",
                             totals.duplicates().sameId()))
                     .figure(copies(
-                            name + ", repeats, taken twice", totals.duplicates().acceptedTwice()))
+                            name + ", duplicates, accepted twice",
+                            totals.duplicates().acceptedTwice()))
                     .invariant(
                             name + ": delivered + dropped",
                             totals.expected(),
                             totals.delivered() + totals.totalDropped());
         }
         long lateDuplicates = load.lateDuplicates(2);
-        result.invariant("QoS 2: repeats after the page was closed", 0, lateDuplicates)
+        result.invariant("QoS 2: duplicates after the fault window was closed", 0, lateDuplicates)
                 .invariant("sessions lost", 0, load.sessionsLost())
-                .invariant("broken promises", 0, violations.size());
+                .invariant("guarantee violations", 0, violations.size());
     }
 
     private static Measurement copies(String of, long count) {

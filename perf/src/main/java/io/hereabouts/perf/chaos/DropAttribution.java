@@ -1,37 +1,35 @@
 package io.hereabouts.perf.chaos;
 
+import io.hereabouts.schemas.mqtt.DropReason;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Which copies of QoS 0 are explained by what edges counted. They count two things under one name: publications that went no
- * further, {@value #KAFKA} and {@value #REFUSED}, of whose copies none came; and copies. A pure rule.
+ * Attributes missing copies to the edges' drop counters. These count either publications ({@link DropReason#KAFKA},
+ * {@link DropReason#REFUSED}), none of whose copies arrive, or single copies. A pure rule.
  *
  * @param dropped copies, by reason
  * @param overcounted drops that were counted beyond what is missing and what is in doubt
  */
 record DropAttribution(SortedMap<String, Long> dropped, long overcounted) {
 
-    static final String KAFKA = "kafka";
-    static final String REFUSED = "refused";
-
     /** Whether this reason is one of publications. */
     static boolean isOfPublications(String reason) {
-        return reason.equals(KAFKA) || reason.equals(REFUSED);
+        return reason.equals(DropReason.KAFKA.tag()) || reason.equals(DropReason.REFUSED.tag());
     }
 
     /**
      * Explains what is missing.
      *
      * @param missing copies that were owed and did not come
-     * @param doubtful copies that were not owed and did not come, which may have been counted as well
+     * @param inDoubt copies that were not owed and did not come, which may have been counted as well
      * @param undeliveredPublications of each publication of which nothing came, how many copies of the missing are its
      * @param counted by reason
      */
     static DropAttribution explain(
-            long missing, long doubtful, List<Long> undeliveredPublications, Map<String, Long> counted) {
+            long missing, long inDoubt, List<Long> undeliveredPublications, Map<String, Long> counted) {
         long publications = 0;
         long copies = 0;
         SortedMap<String, Long> dropped = new TreeMap<>();
@@ -64,6 +62,6 @@ record DropAttribution(SortedMap<String, Long> dropped, long overcounted) {
             }
             dropped.values().removeIf(count -> count == 0);
         }
-        return new DropAttribution(dropped, Math.max(0, copies + byPublication - missing - doubtful));
+        return new DropAttribution(dropped, Math.max(0, copies + byPublication - missing - inDoubt));
     }
 }

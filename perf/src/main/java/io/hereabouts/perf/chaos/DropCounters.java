@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What edges have counted as dropped, of all processes that there were: of one that was killed, as of the last time somebody
- * looked. Thread-safe.
+ * The drop counters of all edge processes, past ones included: those of a killed process as they were last scraped.
+ * Thread-safe.
  */
 final class DropCounters {
 
@@ -24,7 +24,7 @@ final class DropCounters {
     /** What was dropped: why, and with which QoS. */
     record Drop(String reason, int qos) {}
 
-    /** Looks at all edges; one that does not answer keeps what it had. */
+    /** Scrapes all edges; one that does not answer keeps what it had. */
     void scrape(List<ChildProcess> edges) throws InterruptedException {
         for (ChildProcess edge : edges) {
             scrape(edge);

@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * Copies that came again, by QoS, and what tells the client so. Thread-safe.
+ * Counts duplicates by QoS and by their {@code publication-id}. Thread-safe.
  *
- * <p>A copy that repeats an earlier one with the same {@code publication-id} is <em>marked</em>. One with another id is of a
- * publication that was taken twice: its publisher sent it again because its connection was lost before it had an answer.
+ * <p>A copy that duplicates an earlier one with the same {@code publication-id} is a redelivery. One with another id is of a
+ * publication that was accepted twice: its publisher sent it again because its connection was lost before it had an answer.
  */
 final class Duplicates {
 

@@ -3,7 +3,7 @@ package io.hereabouts.perf.chaos;
 import java.util.Locale;
 import java.util.Random;
 
-/** What can happen to a stack. */
+/** A kind of fault. */
 enum Fault {
     /** SIGKILL to an edge, which is started again after some seconds. */
     EDGE(0, 5, 20),
@@ -32,7 +32,7 @@ enum Fault {
         this.recoverySeconds = recoverySeconds;
     }
 
-    /** Seconds that it lasts, drawn by lot. */
+    /** Seconds that it lasts, drawn at random. */
     int seconds(Random random) {
         return random.nextInt(shortest, longest + 1);
     }

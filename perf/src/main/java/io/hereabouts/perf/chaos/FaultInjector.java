@@ -5,7 +5,7 @@ import io.hereabouts.testkit.postgis.PostgisMissingException;
 import io.hereabouts.testkit.process.ChildProcess;
 import java.util.concurrent.TimeUnit;
 
-/** Lets the faults of a schedule happen to a stack, and undoes them. No state. */
+/** Injects the faults of a schedule into a stack, and ends them. No state. */
 final class FaultInjector {
 
     private FaultInjector() {}
@@ -55,7 +55,7 @@ final class FaultInjector {
         }
     }
 
-    /** Looks at counters. */
+    /** Scrapes the drop counters. */
     @FunctionalInterface
     interface Scrape {
         void now() throws InterruptedException;

@@ -20,12 +20,12 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The books of one fault: all publications from before it until the stack is well again. Closed when nothing of it is under
- * way any more, so that memory does not grow with the run. Thread-safe.
+ * The delivery accounting of one fault: all publications from before it until the stack has recovered. Closed when
+ * nothing of it is in flight any more, so that memory does not grow with the run. Thread-safe.
  */
 final class FaultWindow {
 
-    private final DeliveryAccounting books = new DeliveryAccounting();
+    private final DeliveryAccounting accounting = new DeliveryAccounting();
     private final PendingDeliveries missing = PendingDeliveries.ofQos1();
     private final NoLostDelivery lost = NoLostDelivery.ofQos1();
     private final NoDeliveryOutsideFilter outside = new NoDeliveryOutsideFilter();
@@ -40,7 +40,7 @@ final class FaultWindow {
     /** @param first number of its first publication */
     FaultWindow(Oracle oracle, int first) {
         this.first = first;
-        this.guarantees = Guarantees.watching(oracle, books, missing, lost, outside, order, missingQos0);
+        this.guarantees = Guarantees.watching(oracle, accounting, missing, lost, outside, order, missingQos0);
     }
 
     int first() {
@@ -51,7 +51,7 @@ final class FaultWindow {
         guarantees.publishing(publication);
     }
 
-    /** The publisher knows that it was taken, perhaps only after it was sent again. */
+    /** The publisher knows that it was accepted, perhaps only after it was sent again. */
     void accepted(int publication, boolean resentByPublisher) {
         if (resentByPublisher) {
             resent.add(publication);
@@ -59,7 +59,7 @@ final class FaultWindow {
         guarantees.acknowledged(String.valueOf(publication));
     }
 
-    /** The publisher knows that it was not taken. */
+    /** The publisher knows that it was refused. */
     void refused(int publication) {
         guarantees.refused(String.valueOf(publication));
     }
@@ -98,12 +98,13 @@ final class FaultWindow {
     }
 
     /**
-     * A line for each promise that was broken, and what was; the books themselves are not among them.
+     * A line for each guarantee that was violated, and what was; the totals themselves are not among them.
      */
     List<String> violations() {
         List<String> lines = new ArrayList<>();
-        List.of(outside, order).forEach(promise -> promise.violations()
-                .forEach(line -> lines.add("BROKEN: " + promise.description() + ": " + line)));
+        List.of(outside, order).forEach(guarantee -> guarantee
+                .violations()
+                .forEach(line -> lines.add("VIOLATED: " + guarantee.description() + ": " + line)));
         return lines;
     }
 
@@ -113,7 +114,7 @@ final class FaultWindow {
     }
 
     /**
-     * The books, one sheet for each QoS.
+     * The totals of each QoS.
      *
      * @param counted what edges counted as dropped meanwhile
      * @param cut copies that may be gone with connections
@@ -122,7 +123,7 @@ final class FaultWindow {
         List<QosTotals> perQos = new ArrayList<>();
         for (int qos = 0; qos <= 2; qos++) {
             int of = qos;
-            DeliveryAccounting.Totals sums = books.totals(qos);
+            DeliveryAccounting.Totals sums = accounting.totals(qos);
             Map<String, Long> reasons = new HashMap<>();
             counted.forEach((drop, count) -> {
                 // what Kafka did not take at QoS 1 and 2 its publisher was told, or is told nothing
@@ -133,7 +134,7 @@ final class FaultWindow {
             long absent = sums.expected() - sums.delivered();
             DropAttribution drops = DropAttribution.explain(
                     absent,
-                    qos == 0 ? missingQos0.doubtful() : sums.inDoubt(),
+                    qos == 0 ? missingQos0.inDoubt() : sums.inDoubt(),
                     qos == 0 ? missingQos0.undeliveredPublications() : List.of(),
                     reasons);
             SortedMap<String, Long> dropped = new TreeMap<>(drops.dropped());

@@ -74,7 +74,7 @@ final class MissingQos0 implements Guarantee {
     }
 
     /** Copies whose publishers cannot know whether anybody took them. */
-    synchronized long doubtful() {
+    synchronized long inDoubt() {
         return open.values().stream()
                 .filter(it -> !it.acknowledged)
                 .mapToLong(it -> it.clients.size())

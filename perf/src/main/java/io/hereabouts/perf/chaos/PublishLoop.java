@@ -19,7 +19,7 @@ final class PublishLoop implements AutoCloseable {
 
     private final ChaosLoad load;
     private final long interval;
-    private final Thread thread = new Thread(this::run, "ledger-pace");
+    private final Thread thread = new Thread(this::run, "chaos-pace");
     private @Nullable FaultWindow window;
     private boolean pausing;
     private boolean over;
@@ -34,7 +34,7 @@ final class PublishLoop implements AutoCloseable {
         thread.start();
     }
 
-    /** Begins a page and publishes. */
+    /** Begins a fault window and publishes. */
     synchronized FaultWindow begin() {
         FaultWindow next = load.nextWindow();
         window = next;
@@ -65,7 +65,7 @@ final class PublishLoop implements AutoCloseable {
     void check() {
         Throwable why = failed;
         if (why != null) {
-            throw new IllegalStateException("nothing is published any more", why);
+            throw new IllegalStateException("the publishing thread failed", why);
         }
     }
 

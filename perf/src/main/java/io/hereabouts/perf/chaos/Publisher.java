@@ -14,8 +14,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A client that publishes at one QoS, and knows what it may conclude from an answer, or from none. Its session outlives its
- * connections. Thread-safe.
+ * A client that publishes at one QoS and classifies each publication as accepted, refused or in doubt. Its session
+ * outlives its connections. Thread-safe.
  */
 final class Publisher implements AutoCloseable {
 
@@ -32,7 +32,7 @@ final class Publisher implements AutoCloseable {
     private final AtomicInteger unanswered = new AtomicInteger();
     private final Deque<Sent> sent = new ArrayDeque<>();
     private final ExecutorService sender = Executors.newSingleThreadExecutor(work -> {
-        Thread thread = new Thread(work, "ledger-publisher");
+        Thread thread = new Thread(work, "chaos-publisher");
         thread.setDaemon(true);
         return thread;
     });
@@ -74,7 +74,7 @@ final class Publisher implements AutoCloseable {
     }
 
     /**
-     * Publishes, sooner or later and in this order; the page is told what becomes of it. Returns at once: a client may hold up
+     * Publishes, sooner or later and in this order; the fault window is notified of what becomes of it. Returns at once: a client may hold up
      * who publishes while much is unanswered, and nobody else is to wait for that.
      */
     void publish(FaultWindow window, int publication, String topic, String entity) {
@@ -82,7 +82,7 @@ final class Publisher implements AutoCloseable {
         sender.execute(() -> send(window, publication, topic, entity));
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // every outcome is told to the page
+    @SuppressWarnings("FutureReturnValueIgnored") // every outcome is reported to the fault window
     private void send(FaultWindow window, int publication, String topic, String entity) {
         int before = connectionsLost.get();
         client.send(Mqtt5Publish.builder()
@@ -112,7 +112,7 @@ final class Publisher implements AutoCloseable {
         }
     }
 
-    /** Concludes what became of messages of QoS 0: they were sent if their connection was still there a second later. */
+    /** Settles messages of QoS 0: they were sent if their connection was still there a second later. */
     void settleQos0(long now) {
         synchronized (sent) {
             while (!sent.isEmpty() && now - sent.getFirst().at() > IN_DOUBT_NANOS) {

@@ -8,14 +8,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What became of the copies of one QoS. Immutable.
+ * The delivery accounting of one QoS. Immutable.
  *
  * @param published publications of this QoS
  * @param expected copies that are owed
- * @param delivered those that came, repeats once
+ * @param delivered those that came, duplicates once
  * @param dropped those that were counted as dropped, by reason
  * @param overcounted drops that were counted beyond what is missing
- * @param doubtful copies of publications whose publishers were told nothing; they owe nothing
+ * @param inDoubt copies of publications whose publishers were told nothing; they owe nothing
  * @param duplicates copies that came again
  */
 record QosTotals(
@@ -25,7 +25,7 @@ record QosTotals(
         long delivered,
         SortedMap<String, Long> dropped,
         long overcounted,
-        long doubtful,
+        long inDoubt,
         DuplicateCounts duplicates) {
 
     /**
@@ -73,7 +73,7 @@ record QosTotals(
                 delivered + other.delivered,
                 reasons,
                 overcounted + other.overcounted,
-                doubtful + other.doubtful,
+                inDoubt + other.inDoubt,
                 duplicates.plus(other.duplicates));
     }
 
@@ -81,13 +81,13 @@ record QosTotals(
      * What is wrong with it.
      *
      * @param fault during which it was kept
-     * @param bound copies that can have been under way through one edge, or noted by it too late, when it was killed or cut off
+     * @param bound copies that can have been in flight through one edge, or noted by it too late, when it was killed or cut off
      */
     List<String> violations(Fault fault, long bound) {
         List<String> violations = new ArrayList<>();
         boolean edgeKilled = fault == Fault.EDGE;
         if (unexplained() > 0) {
-            violations.add(unexplained() + " copies neither came nor were counted as dropped");
+            violations.add(unexplained() + " copies were neither delivered nor counted as dropped");
         }
         // what the edge did not know to be written when a connection broke counts as dropped, and may have come
         long uncertain = qos == 0 && fault == Fault.CUT ? bound : 0;
@@ -97,17 +97,18 @@ record QosTotals(
         }
         if (duplicates.unexplained() > 0) {
             violations.add(
-                    duplicates.unexplained() + " repeats with another publication-id, nothing having been sent again");
+                    duplicates.unexplained() + " duplicates with another publication-id, although nothing was resent");
         }
         if (qos != 1 && !edgeKilled && duplicates.sameId() > 0) {
-            violations.add(duplicates.sameId() + " repeats, no edge having been killed");
+            violations.add(duplicates.sameId() + " duplicates, although no edge was killed");
         }
         if (qos == 2 && duplicates.acceptedTwice() > 0) {
-            violations.add(
-                    duplicates.acceptedTwice() + " repeats of publications taken twice, with another publication-id");
+            violations.add(duplicates.acceptedTwice()
+                    + " duplicates of publications accepted twice, with another publication-id");
         }
         if (edgeKilled && duplicates.sameId() > bound) {
-            violations.add(duplicates.sameId() + " repeats of what was handed over, at most " + bound + " may be");
+            violations.add(
+                    duplicates.sameId() + " duplicates with the same publication-id, at most " + bound + " may be");
         }
         return violations.stream().map(line -> "QoS " + qos + ": " + line).toList();
     }
@@ -129,11 +130,11 @@ record QosTotals(
         if (unexplained() != 0) {
             text.append(String.format(Locale.ROOT, " + %,d unexplained", unexplained()));
         }
-        text.append(String.format(Locale.ROOT, "; %,d in doubt, %,d repeats", doubtful, duplicates.total()));
+        text.append(String.format(Locale.ROOT, "; %,d in doubt, %,d duplicates", inDoubt, duplicates.total()));
         if (duplicates.total() > 0) {
             text.append(String.format(
                     Locale.ROOT,
-                    " (%,d with the same publication-id, %,d taken twice, %,d otherwise)",
+                    " (%,d with the same publication-id, %,d accepted twice, %,d otherwise)",
                     duplicates.sameId(),
                     duplicates.acceptedTwice(),
                     duplicates.unexplained()));

@@ -7,10 +7,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** What happens when to whom: a pure function of a seed. */
+/** Generates the fault schedule: a pure function of a seed. */
 final class Schedule {
 
-    /** Between one fault, its books closed, and the next. */
+    /** Between one fault, its window closed, and the next. */
     private static final int MIN_PAUSE_SECONDS = 4;
 
     private static final int MAX_PAUSE_SECONDS = 8;

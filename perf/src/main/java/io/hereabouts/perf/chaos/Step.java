@@ -39,7 +39,7 @@ record Step(int number, int at, Fault fault, Part part, int seconds) {
                     case STALL -> "SIGSTOP " + part + ", SIGCONT";
                     case OUTAGE -> part + " stopped, started again";
                     case POSTGIS -> "PostGIS stopped, started again";
-                    case CUT -> "clients of " + part + " cut off, mended";
+                    case CUT -> "clients of " + part + " disconnected, restored";
                 };
         return what + " after " + seconds + " s";
     }

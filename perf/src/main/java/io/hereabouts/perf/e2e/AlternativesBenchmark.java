@@ -34,8 +34,8 @@ final class AlternativesBenchmark extends Benchmark {
     private static final int WORKERS = 2;
     private static final List<LoadCandidate.Cost> MACHINE = List.of(
             new LoadCandidate.Cost(
-                    "CPU a publication", "µs", () -> MachineUsage.now().map(use -> use.cpuMillis() * 1e3)),
-            new LoadCandidate.Cost("bytes between processes a publication", "bytes", () -> MachineUsage.now()
+                    "CPU per publication", "µs", () -> MachineUsage.now().map(use -> use.cpuMillis() * 1e3)),
+            new LoadCandidate.Cost("bytes between processes per publication", "bytes", () -> MachineUsage.now()
                     .map(use -> (double) use.loopbackBytes())));
 
     private final RunId run = RunId.random();
@@ -107,7 +107,7 @@ final class AlternativesBenchmark extends Benchmark {
                             new LoadCandidate("Hereabouts", spatial, costs),
                             new LoadCandidate("topic per entity", topics, costs),
                             new LoadCandidate("broadcast", broadcast, costs),
-                            new LoadCandidate("query a publication", query, costs)),
+                            new LoadCandidate("query per publication", query, costs)),
                     load,
                     progress,
                     result);

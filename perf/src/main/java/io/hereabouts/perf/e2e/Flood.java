@@ -55,7 +55,7 @@ final class Flood implements AutoCloseable {
         String name = topic.replace('/', '-');
         MqttClient subscriber = reads
                 ? MqttClient.connect(edge, name + "-reader", m -> received.incrementAndGet())
-                : MqttClient.connectSilent(edge, name + "-silent");
+                : MqttClient.connectWithoutAcknowledging(edge, name + "-silent");
         try {
             subscriber.subscribeOrFail(topic, 1, world.descriptor(0), "perf");
             Mqtt5Publish message = Mqtt5Publish.builder()

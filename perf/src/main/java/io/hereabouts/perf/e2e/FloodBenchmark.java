@@ -38,7 +38,7 @@ final class FloodBenchmark extends Benchmark {
     /** What goes on beside a round. */
     @FunctionalInterface
     private interface Disturbance {
-        /** Returns soon after it is not to go on, when nothing of it is under way. */
+        /** Returns soon after it is not to go on, when nothing of it is in flight. */
         void run(BooleanSupplier running) throws InterruptedException;
     }
 
@@ -131,7 +131,7 @@ final class FloodBenchmark extends Benchmark {
             task.get();
             return round;
         } catch (ExecutionException e) {
-            throw new MeasurementException("what was to disturb failed", e.getCause() == null ? e : e.getCause());
+            throw new MeasurementException("the interfering load failed", e.getCause() == null ? e : e.getCause());
         } finally {
             task.cancel(true);
         }

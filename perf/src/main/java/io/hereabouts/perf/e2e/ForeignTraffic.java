@@ -13,7 +13,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** What others publish on a running stack: it would be measured as well, so nothing is measured beside it. No state. */
+/** Detects other publishers on a running stack, whose load would distort a benchmark. No state. */
 final class ForeignTraffic {
 
     private static final Duration WATCHED = Duration.ofSeconds(1);
@@ -34,7 +34,7 @@ final class ForeignTraffic {
                         + " in " + WATCHED.toSeconds() + " s; measure while nobody does, or a stack of its own");
             }
         } catch (KafkaException | ExecutionException | TimeoutException e) {
-            throw new MeasurementException("Kafka does not say what is published", e);
+            throw new MeasurementException("cannot read the end offsets of the publications topic", e);
         }
     }
 

@@ -188,7 +188,7 @@ final class Load implements AutoCloseable {
         return round;
     }
 
-    /** Closed loop: as fast as copies arrive, with so many messages on their way. */
+    /** Closed loop: as fast as copies arrive, with so many messages in flight. */
     Round atFullSpeed(int window, Duration duration) throws MeasurementException, InterruptedException {
         Round round = begin(
                 window * templates.stream().mapToInt(Template::copies).max().orElseThrow());
@@ -196,7 +196,8 @@ final class Load implements AutoCloseable {
         for (int n = 0; System.nanoTime() < end; n++) {
             Template template = next();
             if (!round.window().tryAcquire(template.copies(), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new MeasurementException("copies stay away: " + round.delivered() + " of " + round.expected());
+                throw new MeasurementException(
+                        "timed out waiting for deliveries: " + round.delivered() + " of " + round.expected());
             }
             publish(round, template, n, System.nanoTime());
         }
@@ -268,11 +269,11 @@ final class Load implements AutoCloseable {
         return discarded.sum();
     }
 
-    /** Adds the books of rounds of this load. */
+    /** Adds the invariants of rounds of this load. */
     void invariants(String name, List<Round> rounds, Result.Builder result) {
         result.invariant(name + ": acknowledged", sum(rounds, Round::published), sum(rounds, Round::acknowledged))
                 .invariant(name + ": copies delivered", sum(rounds, Round::expected), sum(rounds, Round::delivered))
-                .invariant(name + ": copies repeated", 0, sum(rounds, Round::duplicates))
+                .invariant(name + ": duplicates", 0, sum(rounds, Round::duplicates))
                 .invariant(name + ": copies out of order", 0, sum(rounds, Round::outOfOrder))
                 .invariant(name + ": copies of others, or late", 0, foreign());
     }

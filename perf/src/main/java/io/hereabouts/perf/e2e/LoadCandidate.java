@@ -90,7 +90,7 @@ final class LoadCandidate {
         double published = Math.max(1, round.published());
         add(new Figure("throughput", "publications/s"), round.rate());
         add(
-                new Figure("copies sent to subscribers a publication", "copies"),
+                new Figure("copies sent to subscribers per publication", "copies"),
                 (round.delivered() + load.discarded() - discarded) / published);
         before.forEach((cost, then) -> cost.total()
                 .get()

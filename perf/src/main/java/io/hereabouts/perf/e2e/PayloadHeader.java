@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * What a message of ours says; the rest of its payload is padding.
+ * The header of a benchmark message; the rest of its payload is padding.
  *
  * @param run the measurement
  * @param round of it

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
             "The baseline is the same clients on HiveMQ CE without Hereabouts."
         })
 final class PublishBenchmark extends Benchmark {
-    private static final double MOST_TIMES_PLAIN = 3;
-    private static final double MOST_MILLIS = 3;
+    private static final double MAX_TIMES_PLAIN = 3;
+    private static final double MAX_MILLIS = 3;
     private static final int TARGET_RATE = 1_000;
 
     @Mixin
@@ -57,8 +57,8 @@ final class PublishBenchmark extends Benchmark {
                 LoadCandidate theirs = candidate("plain", plain, fixture::plainCpu);
                 LoadCandidate.compare(List.of(ours, theirs), load, progress, result);
                 if (load.rate == TARGET_RATE) {
-                    result.target(Target.atMost(MOST_TIMES_PLAIN, ours.p50Ratio(theirs)))
-                            .target(Target.atMost(MOST_MILLIS, ours.p50()));
+                    result.target(Target.atMost(MAX_TIMES_PLAIN, ours.p50Ratio(theirs)))
+                            .target(Target.atMost(MAX_MILLIS, ours.p50()));
                 }
             }
         }
@@ -91,6 +91,6 @@ final class PublishBenchmark extends Benchmark {
     private static LoadCandidate candidate(String name, Load clients, Supplier<Optional<Duration>> cpu) {
         Supplier<Optional<Double>> micros = () -> cpu.get().map(time -> time.toNanos() / 1e3);
         return new LoadCandidate(
-                name, clients, List.of(new LoadCandidate.Cost("process CPU a publication", "µs", micros)));
+                name, clients, List.of(new LoadCandidate.Cost("process CPU per publication", "µs", micros)));
     }
 }

@@ -85,7 +85,7 @@ final class QueryService implements AutoCloseable {
                             .build());
                 }
             } catch (MeasurementException e) {
-                // the copies are missed in the books
+                // the missing copies violate an invariant
                 LOG.warn("nobody gets a publication of {}: {}", world.id(road), e.getMessage());
             }
         });

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Waits for what is on its way. No state. */
+/** Waits for what is in flight. No state. */
 final class Quiescence {
 
     private static final long POLL_NANOS = 1_000_000;

@@ -25,7 +25,7 @@ final class Round {
     private final LongAdder expectedCopies = new LongAdder();
 
     /**
-     * @param window copies that may be on their way at the start; one more may for each that comes
+     * @param window copies that may be in flight at the start; one more may for each that comes
      */
     Round(int number, int subscribers, int entities, int window) {
         this.number = number;
@@ -39,7 +39,7 @@ final class Round {
         return number;
     }
 
-    /** Permits for copies that may be on their way, released as they come. */
+    /** Permits for copies that may be in flight, released as they come. */
     Semaphore window() {
         return window;
     }
@@ -91,7 +91,7 @@ final class Round {
         return subscriberStats.stream().mapToLong(SubscriberStats::outOfOrder).sum();
     }
 
-    /** Publications a second from the first to the arrival of the last copy. */
+    /** Publications per second from the first to the arrival of the last copy. */
     double rate() {
         long end = subscriberStats.stream()
                 .mapToLong(SubscriberStats::latestNanos)

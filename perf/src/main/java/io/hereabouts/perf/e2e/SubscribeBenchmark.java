@@ -26,10 +26,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * How long a SUBSCRIBE takes until its SUBACK. Each neighborhood is subscribed three times: by a client of a second edge,
- * when nobody knows it yet; by a client of the first edge, when it is known elsewhere; by another client of the first
- * edge. Beside them goes a subscription without neighborhood. After each of these a publication must reach all three:
- * the SUBACK said so.
+ * The time from SUBSCRIBE to SUBACK. Each neighborhood is subscribed three times: by a client of a second edge, when
+ * nobody knows it yet; by a client of the first edge, when it is known elsewhere; by another client of the first edge.
+ * Beside them goes a subscription without neighborhood. After each of these a publication must reach all three: the
+ * SUBACK said so.
  */
 @Command(
         name = "subscribe",
@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
         })
 final class SubscribeBenchmark extends Benchmark {
 
-    private static final double MOST_MILLIS = 10;
+    private static final double MAX_MILLIS = 10;
     private static final int QOS = 1;
     private static final long ARRIVAL_SECONDS = 10;
 
@@ -123,7 +123,7 @@ final class SubscribeBenchmark extends Benchmark {
                         kind.label + ": p50, ÷ plain", figure(kind, 50, measured), figure(Kind.PLAIN, 50, measured)));
             }
         }
-        result.target(Target.atMost(MOST_MILLIS, figure(Kind.KNOWN_ELSEWHERE, 50, measured)));
+        result.target(Target.atMost(MAX_MILLIS, figure(Kind.KNOWN_ELSEWHERE, 50, measured)));
         unexpected.add(arrivals.drainPermits());
         result.note("time from SUBSCRIBE to SUBACK; plain: without neighborhood, on the same edge")
                 .invariant("subscriptions accepted", (long) neighborhoods * Kind.values().length, accepted)

@@ -5,8 +5,9 @@ import java.util.BitSet;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one subscriber got in one round: each message once, those about one entity in order. Knows a message by a bit, so
- * that keeping the books takes nothing from what is measured at 100,000 messages a second. Thread-safe.
+ * Counts what one subscriber received in one round: distinct messages, duplicates, and those out of order for their
+ * entity. Knows a message by a bit, so that the accounting takes nothing from what is measured at 100,000 messages a
+ * second. Thread-safe.
  */
 final class SubscriberStats {
 

@@ -16,8 +16,7 @@ import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryFactory;
 
 /**
- * A zone and the detectors in it, far from any city, as {@linkplain TemporaryEntities guests} in the world that the stack has.
- * For one thread.
+ * A zone and the detectors in it, far from any city, as {@link TemporaryEntities} in the stack's world. For one thread.
  */
 final class TinyWorld implements AutoCloseable {
 

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What somebody would do who has PostGIS and no Hereabouts: for each publication ask in which zones its entity is. The
- * tables and their spatial indexes are in a database of their own, dropped when closed. Lookups may be made on any thread,
- * each is for one.
+ * The alternative with PostGIS alone: one query per publication for the zones of its entity. The tables and their
+ * spatial indexes are in a database of their own, dropped when closed. Lookups may be made on any thread, each is for
+ * one.
  */
 final class ZoneQueries implements AutoCloseable {
 

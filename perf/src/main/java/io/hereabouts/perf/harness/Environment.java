@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Where and when a measurement was made.
+ * The machine, time and commit of a measurement.
  *
  * @param cpu model, as far as the system names it
  * @param load the system's load average of the last minute when the measurement began; negative if it has none

@@ -1,6 +1,6 @@
 package io.hereabouts.perf.harness;
 
-/** A number that must be what it was expected to be, or the figures are worth nothing. */
+/** A count that must equal its expected value; otherwise the figures are void. */
 public record Invariant(String of, long expected, long actual) {
 
     /** Whether it is. */

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the whole machine has used since it started: of systems of several processes nothing is left out, clients
- * included. Nothing else should run. Linux only.
+ * CPU time and loopback traffic of the whole machine since it started, so of all processes, clients included. Nothing
+ * else should run. Linux only.
  *
  * @param cpuMillis of all processors, in steps of a clock tick (10 ms)
  * @param loopbackBytes that went from process to process, headers included
@@ -26,7 +26,7 @@ public record MachineUsage(long cpuMillis, long loopbackBytes) {
     private static final int STOLEN = 8;
     private static final int MILLIS_OF_TICK = 10;
 
-    /** Until now; empty where the system does not tell. */
+    /** Until now; empty where the system does not report it. */
     public static Optional<MachineUsage> now() {
         try {
             Matcher received = RECEIVED.matcher(Files.readString(NETWORK));

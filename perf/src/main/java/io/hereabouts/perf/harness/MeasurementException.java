@@ -1,6 +1,6 @@
 package io.hereabouts.perf.harness;
 
-/** Nothing was measured: something did not start, did not answer, or was refused; the message says what. */
+/** A benchmark failed: something did not start, timed out or was refused. */
 public final class MeasurementException extends Exception {
 
     private static final long serialVersionUID = 1L;

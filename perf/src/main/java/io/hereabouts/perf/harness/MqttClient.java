@@ -55,7 +55,7 @@ public final class MqttClient implements AutoCloseable {
     }
 
     /** Connects a client that takes a few messages of QoS 1 or 2 and never acknowledges one. */
-    public static MqttClient connectSilent(MqttAddress broker, String id)
+    public static MqttClient connectWithoutAcknowledging(MqttAddress broker, String id)
             throws MeasurementException, InterruptedException {
         Mqtt5AsyncClient client = builder(broker, id).buildAsync();
         client.publishes(MqttGlobalPublishFilter.ALL, message -> {}, true);
@@ -184,8 +184,9 @@ public final class MqttClient implements AutoCloseable {
     /** Publishes; completes with what became of it, as soon as that can be known. */
     public CompletableFuture<Outcome> send(Mqtt5Publish message) {
         return client.publish(message).handle((result, e) -> {
-            Throwable told = e == null ? result.getError().orElse(null) : e;
-            Throwable error = told instanceof CompletionException && told.getCause() != null ? told.getCause() : told;
+            Throwable cause = e == null ? result.getError().orElse(null) : e;
+            Throwable error =
+                    cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
             if (error == null) {
                 return Outcome.ACCEPTED;
             }

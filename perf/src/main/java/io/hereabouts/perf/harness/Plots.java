@@ -29,7 +29,7 @@ public final class Plots {
 
     private Plots() {}
 
-    /** Writes {@code perf-<scenario>-….svg} and {@code .png} into this folder, which is made if it is missing. */
+    /** Writes {@code perf-<scenario>-….svg} and {@code .png} into this directory, which is made if it is missing. */
     public static void write(Result result, Path directory) throws IOException {
         System.setProperty("java.awt.headless", "true");
         Files.createDirectories(directory);

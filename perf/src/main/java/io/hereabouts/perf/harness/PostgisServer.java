@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
 /**
- * On which server a run makes its database. Immutable.
+ * The server on which a run creates its database. Immutable.
  *
  * @param authority host and port, as in a URL
  * @param database an existing one, to connect to and say CREATE DATABASE

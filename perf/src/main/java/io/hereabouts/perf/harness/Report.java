@@ -26,7 +26,7 @@ public final class Report {
 
     private Report() {}
 
-    /** Tables: figures, books, targets. */
+    /** Tables: figures, invariants, targets. */
     public static String text(Result result) {
         StringBuilder text = new StringBuilder();
         Scenario scenario = result.scenario();
@@ -50,7 +50,7 @@ public final class Report {
         for (Invariant b : result.invariants()) {
             line(text, invariants, b.of(), b.expected(), b.actual(), b.holds() ? "" : "  DIFFERS");
         }
-        line(text, result.invariantsHold() ? "the books balance" : "the books do NOT balance");
+        line(text, result.invariantsHold() ? "all invariants hold" : "an invariant is VIOLATED");
         for (Target target : result.targets()) {
             String measured = number(target.measured());
             if (target.limit() == null) {

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What came out of a measurement.
+ * The outcome of a benchmark.
  *
  * @param notes what a reader of the figures must know, a line each
  * @param figures with the value of each round
- * @param invariants if one does not balance, the figures are worth nothing
+ * @param invariants if one is violated, the figures are void
  * @param targets the figures that have one
  * @param graphs what there is to be seen as a line; not part of the JSON
  */
@@ -34,7 +34,7 @@ public record Result(
         return new Builder(scenario, Environment.here());
     }
 
-    /** Whether every book balances. */
+    /** Whether every invariant holds. */
     public boolean invariantsHold() {
         return invariants.stream().allMatch(Invariant::holds);
     }

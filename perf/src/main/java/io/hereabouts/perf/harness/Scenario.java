@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What was measured: enough to do it again.
+ * The name and options of a benchmark run: enough to repeat it.
  *
  * @param name of the subcommand
  * @param seed of everything that is chosen at random

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A temporary folder for the data of one measurement; gone when closed. */
+/** A temporary directory for the data of one measurement; gone when closed. */
 public final class TempDirectory implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TempDirectory.class);
@@ -25,7 +25,7 @@ public final class TempDirectory implements AutoCloseable {
         try {
             return new TempDirectory(Files.createTempDirectory("hereabouts-perf-"));
         } catch (IOException e) {
-            throw new MeasurementException("no temporary folder", e);
+            throw new MeasurementException("cannot create a temporary directory", e);
         }
     }
 

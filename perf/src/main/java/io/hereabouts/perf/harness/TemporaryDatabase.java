@@ -31,7 +31,7 @@ public final class TemporaryDatabase implements AutoCloseable {
         try (Connection connection = connect(server, server.database())) {
             execute(connection, "CREATE DATABASE " + name);
         } catch (SQLException e) {
-            throw new MeasurementException("cannot make a database on " + server.authority(), e);
+            throw new MeasurementException("cannot create a database on " + server.authority(), e);
         }
         return new TemporaryDatabase(server, name);
     }

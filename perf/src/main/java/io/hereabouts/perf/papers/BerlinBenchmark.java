@@ -55,8 +55,8 @@ final class BerlinBenchmark extends Benchmark {
 
     private static final int MILLIS = 1_000;
     private static final int DRAWN = 50_000;
-    private static final double LEAST_SHARE = 0.0005;
-    private static final double MOST_SHARE = 0.01;
+    private static final double MIN_SHARE = 0.0005;
+    private static final double MAX_SHARE = 0.01;
     private static final ResolveCase IN_AN_AREA = new ResolveCase(
             "detectors and roads in an area",
             true,
@@ -167,7 +167,7 @@ final class BerlinBenchmark extends Benchmark {
             progress.line("resolving");
             while (neighborhoods.size() < neighborhoodCount) {
                 Interrupts.check();
-                double share = LEAST_SHARE + (MOST_SHARE - LEAST_SHARE) * random.nextDouble();
+                double share = MIN_SHARE + (MAX_SHARE - MIN_SHARE) * random.nextDouble();
                 List<EntityId> of = worlds.memory().resolve(queries.next(IN_AN_AREA, share)).stream()
                         .map(id -> EntityId.of(String.valueOf(id)))
                         .toList();
@@ -219,7 +219,7 @@ final class BerlinBenchmark extends Benchmark {
                 .target(new Target(
                         "publications that memory left behind, of those that were due",
                         "%",
-                        100 * PacedLookups.MOST_LEFT_OUT,
+                        100 * PacedLookups.MAX_SKIPPED,
                         100 * (1 - made / due)));
         result.note(String.format(Locale.ROOT, "%d values: the seconds from the first publication on", memory.size()));
         List<Double> seconds = IntStream.rangeClosed(1, memory.size())

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * What it costs to find the neighborhoods of a publication: in a router's index, and in a table of a database. Blocks of
+ * The cost of finding the neighborhoods of a publication, in a router's index and in a database table. Blocks of
  * lookups of the same entities take turns; both must find the same.
  */
 @Command(

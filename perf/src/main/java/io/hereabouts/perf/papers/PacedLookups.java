@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
 final class PacedLookups {
 
     /** Part of the lookups that are due which a mode may leave out that keeps the rate: one that began late is one too few. */
-    static final double MOST_LEFT_OUT = 0.01;
+    static final double MAX_SKIPPED = 0.01;
 
     private PacedLookups() {}
 
@@ -28,7 +28,7 @@ final class PacedLookups {
     /**
      * Measures.
      *
-     * @param rate lookups a second that are due
+     * @param rate lookups per second that are due
      * @param millis after which no more are begun
      */
     static Pace run(FilterMapping mapping, List<EntityId> entities, int rate, int millis) throws SQLException {

@@ -38,7 +38,7 @@ final class PairTable implements FilterMapping {
     }
 
     /**
-     * A new table with these pairs, in the server's memory as far as it has room.
+     * A new table with these pairs, in the server's memory as far as it fits.
      *
      * @param name an SQL identifier that needs no quotes
      */

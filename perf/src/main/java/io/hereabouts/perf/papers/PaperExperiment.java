@@ -55,7 +55,7 @@ enum PaperExperiment {
         return of;
     }
 
-    /** Where it is measured; where x is how much there is, only up to {@code most}, but at three places in any case. */
+    /** Where it is measured; where x is how much there is, only up to {@code most}, but at three points in any case. */
     List<Integer> xs(int most) {
         return switch (this) {
             case RATE -> List.of(10_000, 20_000, 50_000, 100_000, 200_000);

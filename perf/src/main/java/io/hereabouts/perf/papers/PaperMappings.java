@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * Filter times and times to add a filter, in both modes. All places of an experiment are there at once and take turns, as
+ * Filter times and times to add a filter, in both modes. All points of an experiment are there at once and take turns, as
  * memory and database do: what disturbs for longer than a turn, such as a new table being written to disk, is none of
  * their growth.
  */
@@ -24,7 +24,7 @@ final class PaperMappings {
     private static final int RATE = 100_000;
     private static final int NEIGHBORHOODS = 100;
     private static final int ENTITIES = 100;
-    /** Small, so that a million subscriptions have room. */
+    /** Small, so that a million subscriptions fit. */
     private static final int ENTITIES_OF_MANY = 10;
 
     private static final int DRAWN = 50_000;

@@ -4,7 +4,7 @@ import io.hereabouts.perf.harness.Measurement;
 import java.util.List;
 
 /**
- * Both modes at one place.
+ * Both modes at one point.
  *
  * @param checks answers that were compared
  * @param right those that were as they must be
@@ -14,7 +14,7 @@ record PaperPoint(double x, Mode memory, Mode database, long checks, long right)
     /**
      * One of them, with a value for each round.
      *
-     * @param due lookups a second; 0 where nothing is due at a time
+     * @param due lookups per second; 0 where nothing is due at a time
      * @param perSecond lookups that were made; empty where none was due
      */
     record Mode(List<Double> micros, int due, List<Double> perSecond) {
@@ -32,7 +32,7 @@ record PaperPoint(double x, Mode memory, Mode database, long checks, long right)
 
         /** Whether it made fewer lookups than were due. */
         boolean isSaturated() {
-            return due > 0 && new Measurement("", "", perSecond).median() < due * (1 - PacedLookups.MOST_LEFT_OUT);
+            return due > 0 && new Measurement("", "", perSecond).median() < due * (1 - PacedLookups.MAX_SKIPPED);
         }
     }
 }

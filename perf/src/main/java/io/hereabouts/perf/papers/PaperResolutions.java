@@ -33,7 +33,7 @@ final class PaperResolutions {
         this.progress = progress;
     }
 
-    /** All places in each round, so that a disturbance that lasts longer than a place is none of its growth. */
+    /** All points in each round, so that a disturbance that lasts longer than a point is none of its growth. */
     List<PaperPoint> measure(PaperExperiment experiment, List<Integer> xs)
             throws SQLException, WorldUnavailableException, UnresolvableException, InterruptedException {
         List<List<ResolveRound>> rounds = new ArrayList<>();

@@ -3,7 +3,7 @@ package io.hereabouts.perf.papers;
 import io.hereabouts.perf.harness.Progress;
 
 /**
- * How each point of an experiment is measured.
+ * The rounds in which each point of an experiment is measured.
  *
  * @param rounds after the warm-up
  * @param millis of one mode in a round

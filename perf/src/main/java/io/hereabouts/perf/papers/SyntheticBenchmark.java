@@ -142,7 +142,7 @@ final class SyntheticBenchmark extends Benchmark {
             Measurement database = figures(result, name + ": database", point.database());
             Measurement ratio = Measurement.ratio(name + ": database ÷ memory", database, memory);
             result.figure(ratio);
-            result.invariant(name + ": right answers", point.checks(), point.right());
+            result.invariant(name + ": correct answers", point.checks(), point.right());
             notSlower += ratio.median() > 1 ? 0 : 1;
         }
         growth(result, experiment, "memory", points, PaperPoint::memory);

@@ -46,17 +46,17 @@ final class FixedRateFixture implements AutoCloseable {
      * About a second of a router's work.
      *
      * @param cpuNanos of its stream threads
-     * @param machine what all processes and the kernel used meanwhile; empty where the system does not tell
-     * @param behind how many seconds' worth of the publications that were due it had not routed at the end
+     * @param machine what all processes and the kernel used meanwhile; empty where the system does not report it
+     * @param lag how many seconds' worth of the publications that were due it had not routed at the end
      */
-    record Second(long nanos, long routed, long cpuNanos, Optional<MachineUsage> machine, double behind) {}
+    record Second(long nanos, long routed, long cpuNanos, Optional<MachineUsage> machine, double lag) {}
 
     /**
      * What came of a rate.
      *
      * @param from the offset of the first delivery
      */
-    record Held(List<Second> seconds, long sent, long acknowledged, long from, long delivered) {
+    record Outcome(List<Second> seconds, long sent, long acknowledged, long from, long delivered) {
 
         double perSecond() {
             return 1e9 * routed() / seconds.stream().mapToLong(Second::nanos).sum();
@@ -66,8 +66,8 @@ final class FixedRateFixture implements AutoCloseable {
             return seconds.stream().mapToLong(Second::cpuNanos).sum() / 1e3 / routed();
         }
 
-        List<Double> behind() {
-            return seconds.stream().map(Second::behind).toList();
+        List<Double> lag() {
+            return seconds.stream().map(Second::lag).toList();
         }
 
         /** Second by second, how many cores the stream threads kept busy. */
@@ -75,19 +75,19 @@ final class FixedRateFixture implements AutoCloseable {
             return seconds.stream().map(s -> s.cpuNanos() / (double) s.nanos()).toList();
         }
 
-        /** The same of the whole machine; empty where the system does not tell. */
+        /** The same of the whole machine; empty where the system does not report it. */
         List<Double> machineCores() {
             return seconds.stream()
                     .flatMap(s -> s.machine().map(use -> use.cpuMillis() * 1e6 / s.nanos()).stream())
                     .toList();
         }
 
-        double behindInFirstTenth() {
-            return behind(seconds.subList(0, tenth()));
+        double lagInFirstTenth() {
+            return lag(seconds.subList(0, tenth()));
         }
 
-        double behindInLastTenth() {
-            return behind(seconds.subList(seconds.size() - tenth(), seconds.size()));
+        double lagInLastTenth() {
+            return lag(seconds.subList(seconds.size() - tenth(), seconds.size()));
         }
 
         private long routed() {
@@ -98,8 +98,8 @@ final class FixedRateFixture implements AutoCloseable {
             return Math.max(1, seconds.size() / 10);
         }
 
-        private static double behind(List<Second> some) {
-            return some.stream().mapToDouble(Second::behind).average().orElseThrow();
+        private static double lag(List<Second> some) {
+            return some.stream().mapToDouble(Second::lag).average().orElseThrow();
         }
     }
 
@@ -163,7 +163,7 @@ final class FixedRateFixture implements AutoCloseable {
      *
      * @param warmUp seconds before those that are watched
      */
-    Held hold(
+    Outcome sustain(
             Candidate router,
             List<ProducerRecord<byte[], byte[]>> publications,
             int rate,
@@ -182,16 +182,12 @@ final class FixedRateFixture implements AutoCloseable {
                 watched.add(second);
                 if (watched.size() % 30 == 0) {
                     progress.line(String.format(
-                            Locale.ROOT,
-                            "%d s: %,d sent, %.3f s behind",
-                            watched.size(),
-                            load.sent(),
-                            second.behind()));
+                            Locale.ROOT, "%d s: %,d sent, %.3f s lag", watched.size(), load.sent(), second.lag()));
                 }
             }
         }
         awaitEnd(from + load.acknowledged(), router, "deliveries are written");
-        return new Held(watched, load.sent(), load.acknowledged(), from, end() - from);
+        return new Outcome(watched, load.sent(), load.acknowledged(), from, end() - from);
     }
 
     private static Second watch(Candidate router, StreamThreads threads, FixedRateLoad load, int rate)
@@ -207,9 +203,9 @@ final class FixedRateFixture implements AutoCloseable {
         requireAlive(router);
         long routed = router.processed();
         // counted from when they were due, so that a producer that is held up does not hide it
-        double behind = (load.due() - routed) / (double) rate;
+        double lag = (load.due() - routed) / (double) rate;
         Optional<MachineUsage> machine = MachineUsage.now().flatMap(now -> used.map(now::since));
-        return new Second(System.nanoTime() - begin, routed - before, threads.cpuNanos() - cpu, machine, behind);
+        return new Second(System.nanoTime() - begin, routed - before, threads.cpuNanos() - cpu, machine, lag);
     }
 
     /** Lets the audit read the deliveries from this offset on. */

@@ -26,7 +26,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  *
  * @param neighborhoods the entities of each
  * @param publishers whom the publications are about, in turn; each is in a neighborhood
- * @param rate publications a second that are due
+ * @param rate publications per second that are due
  */
 public record FixedRateRun(
         long seed,
@@ -40,7 +40,7 @@ public record FixedRateRun(
     private static final double MAX_LAG_SECONDS = 1;
 
     /**
-     * Measures, and adds figures, a target, books and a graph.
+     * Measures, and adds figures, a target, invariants and a graph.
      *
      * @param running the Kafka to use; empty: one is started
      * @throws MeasurementException if something did not start, or the router stopped
@@ -51,14 +51,14 @@ public record FixedRateRun(
             try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "routed", PARTITIONS)) {
                 neighborhoods.forEach(fixture::add);
                 fixture.inputs().flush();
-                FixedRateFixture.Held held = hold(fixture, progress);
-                report(held, result);
-                invariant(fixture, held, result);
+                FixedRateFixture.Outcome outcome = sustain(fixture, progress);
+                report(outcome, result);
+                invariants(fixture, outcome, result);
             }
         });
     }
 
-    private FixedRateFixture.Held hold(FixedRateFixture fixture, Progress progress)
+    private FixedRateFixture.Outcome sustain(FixedRateFixture fixture, Progress progress)
             throws MeasurementException, InterruptedException {
         Random random = new Random(seed);
         List<ProducerRecord<byte[], byte[]>> publications = publishers.stream()
@@ -66,21 +66,21 @@ public record FixedRateRun(
                 .toList();
         try (Candidate router = fixture.startRouter("router", new SimpleMeterRegistry())) {
             progress.line("router: " + seconds + " s");
-            return fixture.hold(router, publications, rate, /* warmUp= */ 0, seconds, progress);
+            return fixture.sustain(router, publications, rate, /* warmUp= */ 0, seconds, progress);
         }
     }
 
-    private void report(FixedRateFixture.Held held, Result.Builder result) {
-        Measurement atTheEnd = Measurement.single("router: seconds behind, last tenth", "s", held.behindInLastTenth());
-        List<Double> routed = held.seconds().stream()
+    private void report(FixedRateFixture.Outcome outcome, Result.Builder result) {
+        Measurement atTheEnd = Measurement.single("router: lag, last tenth", "s", outcome.lagInLastTenth());
+        List<Double> routed = outcome.seconds().stream()
                 .map(second -> 1e9 * second.routed() / second.nanos())
                 .toList();
         List<Double> x =
                 IntStream.rangeClosed(1, seconds).mapToObj(s -> (double) s).toList();
         result.figure(new Measurement(
                         String.format(Locale.ROOT, "rate, router, of %,d/s", rate), "publications/s", routed))
-                .figure(Measurement.single("router: CPU a publication", "µs", held.cpuMicros()))
-                .figure(new Measurement("router: seconds behind", "s", held.behind()))
+                .figure(Measurement.single("router: CPU per publication", "µs", outcome.cpuMicros()))
+                .figure(new Measurement("router: lag", "s", outcome.lag()))
                 .figure(atTheEnd)
                 .target(Target.atMost(MAX_LAG_SECONDS, atTheEnd))
                 .graph(new Graph(
@@ -98,14 +98,14 @@ public record FixedRateRun(
                                         x.stream().map(s -> (double) rate).toList()))));
     }
 
-    private void invariant(FixedRateFixture fixture, FixedRateFixture.Held held, Result.Builder result) {
+    private void invariants(FixedRateFixture fixture, FixedRateFixture.Outcome outcome, Result.Builder result) {
         Map<String, Integer> counts = new HashMap<>();
         neighborhoods.values().forEach(entities -> entities.forEach(id -> counts.merge(id.value(), 1, Integer::sum)));
         RouteAudit audit = new RouteAudit(id -> counts.getOrDefault(new String(id, StandardCharsets.UTF_8), 0));
-        fixture.audit(audit, held.from());
-        result.invariant("router: publications acknowledged", held.sent(), held.acknowledged())
-                .invariant("router: deliveries", held.acknowledged(), audit.deliveries())
-                .invariant("router: repeated deliveries", 0, audit.duplicates())
+        fixture.audit(audit, outcome.from());
+        result.invariant("router: publications acknowledged", outcome.sent(), outcome.acknowledged())
+                .invariant("router: deliveries", outcome.acknowledged(), audit.deliveries())
+                .invariant("router: duplicate deliveries", 0, audit.duplicates())
                 .invariant("router: wrong deliveries", 0, audit.wrong());
     }
 }

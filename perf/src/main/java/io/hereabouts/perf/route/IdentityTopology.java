@@ -11,8 +11,8 @@ import org.apache.kafka.streams.processor.api.ContextualProcessor;
 import org.apache.kafka.streams.processor.api.Record;
 
 /**
- * What Kafka Streams itself costs: each record of {@code publications} goes to another Kafka topic as it is, under the
- * settings of the router. No state.
+ * The baseline cost of Kafka Streams: copies each record of {@code publications} to another Kafka topic, with the
+ * router's settings. No state.
  */
 final class IdentityTopology {
 

@@ -16,7 +16,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads what contenders wrote and counts it: each publication once for each edge, with all its neighborhoods. */
+/** Reads what candidates wrote and counts it: each publication once for each edge, with all its neighborhoods. */
 final class RouteAudit {
 
     private static final Duration POLL = Duration.ofMillis(500);
@@ -109,7 +109,7 @@ final class RouteAudit {
         return tableRecords;
     }
 
-    /** Deliveries that the router wrote, repeats included. */
+    /** Deliveries that the router wrote, duplicates included. */
     long deliveries() {
         return deliveries;
     }

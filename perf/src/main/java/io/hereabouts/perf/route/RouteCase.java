@@ -15,12 +15,12 @@ import java.util.stream.IntStream;
 record RouteCase(String id, String name, int edges, int neighborhoodsOfEntity, boolean matches) {
 
     /** The most neighborhoods that an entity is in. */
-    static final int MOST_NEIGHBORHOODS = 10;
+    static final int MAX_NEIGHBORHOODS = 10;
 
     static final List<RouteCase> ALL = List.of(
             new RouteCase("f0", "fan-out 0", 1, 1, false),
             new RouteCase("f1", "fan-out 1", 1, 1, true),
-            new RouteCase("f1n10", "fan-out 1, 10 neighborhoods", 1, MOST_NEIGHBORHOODS, true),
+            new RouteCase("f1n10", "fan-out 1, 10 neighborhoods", 1, MAX_NEIGHBORHOODS, true),
             new RouteCase("f10", "fan-out 10", 10, 1, true));
 
     /** Deliveries of a publication. */

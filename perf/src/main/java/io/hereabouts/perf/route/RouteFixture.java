@@ -25,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * Kafka topics that hold the filters and publications of one shape. Contenders take turns over them, each in a consumer
+ * Kafka topics that hold the filters and publications of one shape. Candidates take turns over them, each in a consumer
  * group of its own that reads all publications from the beginning, and what they write is audited. For one thread.
  */
 final class RouteFixture implements AutoCloseable {
@@ -167,16 +167,16 @@ final class RouteFixture implements AutoCloseable {
         return bytes;
     }
 
-    /** Adds the books of all runs. */
-    void invariant(String name, Result.Builder result) {
+    /** Adds the invariants of all runs. */
+    void invariants(String name, Result.Builder result) {
         result.invariant(name + ": deliveries", (long) routerRuns * records * shape.fanOut(), audit.deliveries())
-                .invariant(name + ": repeated deliveries", 0, audit.duplicates())
+                .invariant(name + ": duplicate deliveries", 0, audit.duplicates())
                 .invariant(name + ": wrong deliveries", 0, audit.wrong());
         if (identityRuns > 0) {
             result.invariant(name + ": copies by identity", (long) identityRuns * records, audit.copies());
         }
         if (tableRuns > 0) {
-            result.invariant(name + ": right records by the table", (long) tableRuns * records, audit.tableRecords());
+            result.invariant(name + ": correct records by the table", (long) tableRuns * records, audit.tableRecords());
         }
     }
 

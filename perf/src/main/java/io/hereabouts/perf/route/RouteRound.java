@@ -16,7 +16,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * One run of a contender over all publications. The first tenth of them passes before anything is measured: joining the
+ * One run of a candidate over all publications. The first tenth of them passes before anything is measured: joining the
  * group and loading filters are other questions.
  *
  * @param cpuMicros stream-thread CPU time of a record
@@ -25,12 +25,12 @@ import org.apache.kafka.common.TopicPartition;
 record RouteRound(double cpuMicros, double recordsPerSecond) {
 
     private static final Duration STALL = Duration.ofSeconds(60);
-    private static final long LOOK_NANOS = 500_000;
+    private static final long POLL_NANOS = 500_000;
 
     /**
      * Measures.
      *
-     * @param records how many the contender is to process
+     * @param records how many the candidate is to process
      * @param expected end offsets when everything is written
      * @param ends asks Kafka for end offsets
      */
@@ -47,13 +47,13 @@ record RouteRound(double cpuMicros, double recordsPerSecond) {
         awaitWritten(candidate, expected, ends);
         long nanos = System.nanoTime() - fromNanos;
         if (from >= records) {
-            throw new MeasurementException("--records is too small: all were processed before the first look");
+            throw new MeasurementException("--records is too small: all were processed before the measurement began");
         }
         double measured = records - from;
         return new RouteRound(cpu / 1e3 / measured, measured * 1e9 / nanos);
     }
 
-    /** One run of a contender. */
+    /** One run of a candidate. */
     @FunctionalInterface
     interface Turn {
         RouteRound run() throws MeasurementException, InterruptedException, ExecutionException;
@@ -67,7 +67,7 @@ record RouteRound(double cpuMicros, double recordsPerSecond) {
      */
     record Ratios(Measurement cpu, Measurement time) {}
 
-    /** Lets two contenders take turns, once each for nothing, and adds their figures and ratios. */
+    /** Lets two candidates take turns, once each for nothing, and adds their figures and ratios. */
     static Ratios takeTurns(
             String shape,
             int rounds,
@@ -119,10 +119,10 @@ record RouteRound(double cpuMicros, double recordsPerSecond) {
 
     /** CPU time of a record, round by round. */
     static Measurement cpu(String of, List<RouteRound> rounds) {
-        return Measurement.each(of + " CPU a record", "µs", rounds, RouteRound::cpuMicros);
+        return Measurement.each(of + " CPU per record", "µs", rounds, RouteRound::cpuMicros);
     }
 
-    /** Records a second, round by round. */
+    /** Records per second, round by round. */
     static Measurement rate(String of, List<RouteRound> rounds) {
         return Measurement.each(of + " rate", "records/s", rounds, RouteRound::recordsPerSecond);
     }
@@ -165,8 +165,8 @@ record RouteRound(double cpuMicros, double recordsPerSecond) {
             throw new MeasurementException(candidate.applicationId() + ": " + problem);
         }
         if (System.nanoTime() - since > STALL.toNanos()) {
-            throw new MeasurementException(candidate.applicationId() + " stands still: " + state);
+            throw new MeasurementException(candidate.applicationId() + " stalled: " + state);
         }
-        TimeUnit.NANOSECONDS.sleep(LOOK_NANOS);
+        TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
     }
 }

@@ -18,8 +18,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * How the router grows: what a publication costs with more partitions, edges and neighborhoods, step after step in turn; and
- * how routers that come one after the other share the work. For one thread.
+ * The cost of a publication with more partitions, edges and neighborhoods, and the rebalancing when routers join. For
+ * one thread.
  */
 @Command(
         name = "scale",
@@ -43,7 +43,7 @@ final class ScaleBenchmark extends Benchmark {
     private List<Integer> edges = List.of(1, 2, 4, 8);
 
     @Option(names = "--neighborhoods", split = ",", description = "neighborhoods, step by step")
-    @Range(min = RouteCase.MOST_NEIGHBORHOODS, max = 100_000)
+    @Range(min = RouteCase.MAX_NEIGHBORHOODS, max = 100_000)
     private List<Integer> neighborhoods = List.of(100, 1_000, 10_000, 100_000);
 
     @Option(names = "--instances", description = "routers that join one after the other")
@@ -112,7 +112,7 @@ final class ScaleBenchmark extends Benchmark {
             }
             List<List<RouteRound>> measured = takeTurns(dimension, sizes, fixtures);
             for (int i = 0; i < fixtures.size(); i++) {
-                fixtures.get(i).invariant(dimension + " " + sizes.get(i), result);
+                fixtures.get(i).invariants(dimension + " " + sizes.get(i), result);
             }
             return report(dimension, sizes, measured, result);
         } finally {
@@ -166,7 +166,7 @@ final class ScaleBenchmark extends Benchmark {
             List<Double> x = sizes.stream().map(Integer::doubleValue).toList();
             result.graph(new Graph(
                     dimension,
-                    "Publications a second and core of stream thread",
+                    "Publications per second and core of stream thread",
                     dimension,
                     "records/s",
                     true,

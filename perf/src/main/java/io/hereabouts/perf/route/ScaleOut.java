@@ -24,8 +24,8 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Routers that come one after the other while publications come at a fixed rate: what share of them each takes, how long
- * a partition stood still while they were dealt anew, and that nothing was lost. For one thread.
+ * Routers that join one after the other at a fixed rate of publications: the share of each, the longest pause of a
+ * partition during the rebalance, and that nothing is lost. For one thread.
  */
 final class ScaleOut {
 
@@ -156,7 +156,7 @@ final class ScaleOut {
                         "instances: publications delivered",
                         load.acknowledged(),
                         audit.deliveries() - audit.duplicates())
-                .note("instances: " + audit.duplicates() + " deliveries were repeated, which edges drop");
+                .note("instances: " + audit.duplicates() + " duplicate deliveries, which edges discard");
     }
 
     private static long processed(List<Candidate> routers) {

@@ -78,7 +78,7 @@ final class SustainBenchmark extends Benchmark {
                 progress.line(String.format(Locale.ROOT, "writing %,d pairs", pairs()));
                 LargeIndex index = LargeIndex.write(fixture, seed, neighborhoods, size, entities);
                 starts(fixture, result);
-                hold(fixture, index, result);
+                sustain(fixture, index, result);
             }
         });
     }
@@ -107,43 +107,44 @@ final class SustainBenchmark extends Benchmark {
                 .target(Target.tracked(started));
     }
 
-    private void hold(FixedRateFixture fixture, LargeIndex index, Result.Builder result)
+    private void sustain(FixedRateFixture fixture, LargeIndex index, Result.Builder result)
             throws InterruptedException, MeasurementException {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (Candidate router = fixture.startRouter("hold", registry)) {
-            FixedRateFixture.Held held = fixture.hold(
+            FixedRateFixture.Outcome outcome = fixture.sustain(
                     router,
                     index.publications(DISTINCT_PUBLICATIONS, payload),
                     rate,
                     Math.max(1, seconds / 10),
                     seconds,
                     progress);
-            report(held, registry.get("hereabouts.router.index.bytes").gauge().value(), result);
+            report(
+                    outcome,
+                    registry.get("hereabouts.router.index.bytes").gauge().value(),
+                    result);
         }
     }
 
-    private void report(FixedRateFixture.Held held, double indexBytes, Result.Builder result) {
+    private void report(FixedRateFixture.Outcome outcome, double indexBytes, Result.Builder result) {
         Measurement grown = Measurement.single(
-                "hold: seconds behind, last tenth − first tenth",
-                "s",
-                held.behindInLastTenth() - held.behindInFirstTenth());
-        Measurement atTheEnd = Measurement.single("hold: seconds behind, last tenth", "s", held.behindInLastTenth());
-        Measurement cpu = Measurement.single("hold: router CPU a record", "µs", held.cpuMicros());
-        Measurement heap = Measurement.single("index", "bytes a pair", indexBytes / pairs());
-        result.figure(Measurement.single("hold: rate that was routed", "records/s", held.perSecond()))
-                .figure(new Measurement("hold: seconds behind", "s", held.behind()))
+                "load: lag, last tenth − first tenth", "s", outcome.lagInLastTenth() - outcome.lagInFirstTenth());
+        Measurement atTheEnd = Measurement.single("load: lag, last tenth", "s", outcome.lagInLastTenth());
+        Measurement cpu = Measurement.single("load: router CPU per record", "µs", outcome.cpuMicros());
+        Measurement heap = Measurement.single("index", "bytes per pair", indexBytes / pairs());
+        result.figure(Measurement.single("load: rate that was routed", "records/s", outcome.perSecond()))
+                .figure(new Measurement("load: lag", "s", outcome.lag()))
                 .figure(grown)
                 .figure(atTheEnd)
                 .figure(cpu)
                 .figure(heap)
                 .target(Target.tracked(cpu))
                 .target(Target.tracked(heap))
-                .invariant("publications acknowledged", held.sent(), held.acknowledged())
-                .invariant("deliveries", held.acknowledged(), held.delivered());
-        result.figure(new Measurement("hold: busy with the stream thread", "cores", held.routerCores()));
-        if (!held.machineCores().isEmpty()) {
-            result.figure(
-                    new Measurement("hold: busy with anything, load and Kafka included", "cores", held.machineCores()));
+                .invariant("publications acknowledged", outcome.sent(), outcome.acknowledged())
+                .invariant("deliveries", outcome.acknowledged(), outcome.delivered());
+        result.figure(new Measurement("load: busy with the stream thread", "cores", outcome.routerCores()));
+        if (!outcome.machineCores().isEmpty()) {
+            result.figure(new Measurement(
+                    "load: busy with anything, load and Kafka included", "cores", outcome.machineCores()));
         }
     }
 }

@@ -25,10 +25,10 @@ public final class TableComparison {
     }
 
     /**
-     * Adds figures and books.
+     * Adds figures and invariants.
      *
      * @param running the Kafka to use; empty: one is started
-     * @throws MeasurementException if something did not start or stands still
+     * @throws MeasurementException if something did not start or stalls
      */
     public void run(Optional<KafkaConnection> running, Progress progress, Result.Builder result)
             throws MeasurementException, InterruptedException {
@@ -52,7 +52,7 @@ public final class TableComparison {
         result.figure(filters)
                 .figure(sets)
                 .figure(Measurement.ratio(shape.name() + ": in Kafka, filters ÷ sets", filters, sets));
-        fixture.invariant(shape.name(), result);
+        fixture.invariants(shape.name(), result);
     }
 
     private static Measurement bytes(String of, long bytes) {

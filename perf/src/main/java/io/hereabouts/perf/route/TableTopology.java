@@ -17,9 +17,9 @@ import org.apache.kafka.streams.kstream.Joined;
 import org.apache.kafka.streams.kstream.Produced;
 
 /**
- * What somebody would write who knows Kafka Streams: publications joined with a {@code KTable} of entity → set of
- * neighborhoods, in the store that Kafka Streams takes by itself (RocksDB). As cheap as such a topology can be: a set is
- * handles without structure, it is put before the publication as it is, and no topic filter is looked at. No state.
+ * The plain Kafka Streams alternative: publications joined with a {@code KTable} of entity → set of neighborhoods, in
+ * the default store (RocksDB). As cheap as such a topology can be: a set is handles without structure, it is put before
+ * the publication as it is, and no topic filter is looked at. No state.
  */
 final class TableTopology {
 

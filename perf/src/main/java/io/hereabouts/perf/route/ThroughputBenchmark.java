@@ -12,8 +12,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * What routing costs: the router and an identity topology read the same publications in turn, under the same settings, in
- * this process; Kafka is in another. What is compared is the CPU time of the stream threads. For one thread.
+ * The cost of routing: the router and an identity topology read the same publications in turn, with the same settings,
+ * in this process; Kafka is in another. What is compared is the CPU time of the stream threads. For one thread.
  */
 @Command(
         name = "throughput",
@@ -46,7 +46,7 @@ final class ThroughputBenchmark extends Benchmark {
     private int entities = 10_000;
 
     @Option(names = "--neighborhoods", description = "neighborhoods that share the entities")
-    @Range(min = RouteCase.MOST_NEIGHBORHOODS, max = 100_000)
+    @Range(min = RouteCase.MAX_NEIGHBORHOODS, max = 100_000)
     private int neighborhoods = 100;
 
     @Option(names = "--fan-outs", split = ",", description = "edges per publication: 0, 1 or 10")
@@ -75,7 +75,7 @@ final class ThroughputBenchmark extends Benchmark {
             if (shape.fanOut() == 1) {
                 result.target(Target.tracked(ratios.cpu())).target(Target.tracked(ratios.time()));
             }
-            fixture.invariant(shape.name(), result);
+            fixture.invariants(shape.name(), result);
         }
     }
 }

@@ -4,7 +4,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.perf.harness.MqttClient;
 import java.nio.charset.StandardCharsets;
 
-/** What comes by one neighborhood of publications that are numbered. Thread-safe. */
+/** Records the numbered publications that arrive by one neighborhood. Thread-safe. */
 final class Arrivals {
 
     private String neighborhood = "";

@@ -26,18 +26,18 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a change of the world costs while many neighborhoods are subscribed. A road moves from one zone into another while
- * its state is published every millisecond: how many neighborhoods are resolved again, and how long it takes from the
- * commit to the first delivery by the new set, beside one resolution and beside a delivery while nothing changes. What is
- * published before the change must come by the old neighborhood and what is published after it by the new one; what is
- * published between them by one of the two, by both or by none, for each follows the world by itself.
+ * The cost of a change of the world while many neighborhoods are subscribed. A road moves from one zone into another
+ * while its state is published every millisecond: how many neighborhoods are resolved again, and how long it takes from
+ * the commit to the first delivery by the new set, beside one resolution and beside a delivery while nothing changes.
+ * What is published before the change must come by the old neighborhood and what is published after it by the new one;
+ * what is published between them by one of the two, by both or by none, for each follows the world by itself.
  */
 final class ChangeRun implements AutoCloseable {
 
     private static final String TOPIC = "state";
     private static final int SUBSCRIBERS = 10;
     private static final long ARRIVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final double MOST_AFFECTED = 4;
+    private static final double MAX_AFFECTED = 4;
 
     private final int neighborhoods;
     private final int changes;
@@ -162,7 +162,8 @@ final class ChangeRun implements AutoCloseable {
         while (!arrivals.any()) {
             publish(publisher, road);
             if (System.nanoTime() - committed > ARRIVAL_NANOS) {
-                throw new MeasurementException("the stack does not follow the world");
+                throw new MeasurementException(
+                        "no delivery by the new neighborhood within 30 s of a change of the world");
             }
             TimeUnit.MILLISECONDS.sleep(1);
         }
@@ -194,12 +195,11 @@ final class ChangeRun implements AutoCloseable {
         Measurement resolution = Measurement.each("one resolution", "ms", rounds, r -> r.resolutionMillis);
         Measurement quiet =
                 Measurement.each("a delivery while nothing changes: p50", "ms", rounds, r -> millis(r.quiet, 50));
-        Measurement affected =
-                Measurement.each("neighborhoods resolved again for a change", "", rounds, r -> r.affected);
+        Measurement affected = Measurement.each("neighborhoods resolved again per change", "", rounds, r -> r.affected);
         result.note("a stack in this process, its world in memory; one road moves in each change")
-                .figure(Measurement.each("neighborhoods looked at for a change", "", rounds, r -> r.examined))
+                .figure(Measurement.each("neighborhoods examined per change", "", rounds, r -> r.examined))
                 .figure(affected)
-                .figure(Measurement.each("looking at them", "ms", rounds, r -> r.examineMillis))
+                .figure(Measurement.each("time to examine them", "ms", rounds, r -> r.examineMillis))
                 .figure(resolution)
                 .figure(quiet)
                 .figure(switches)
@@ -207,7 +207,7 @@ final class ChangeRun implements AutoCloseable {
                         "commit to first delivery by the new set: p99", "ms", rounds, r -> millis(r.switches, 99)))
                 .figure(Measurement.ratio("commit to first delivery, ÷ one resolution", switches, resolution))
                 .figure(Measurement.ratio("commit to first delivery, ÷ a delivery", switches, quiet))
-                .target(Target.atMost(MOST_AFFECTED, affected))
+                .target(Target.atMost(MAX_AFFECTED, affected))
                 .invariant("neighborhoods refused", 0, refused)
                 .invariant("publications before and after a change", probes, probesDelivered);
     }

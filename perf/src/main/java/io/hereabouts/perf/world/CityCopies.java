@@ -23,8 +23,8 @@ import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.util.AffineTransformation;
 
 /**
- * As many entities as are wanted: cities on a grid, each a made-up one of its own or a copy of the real one. They stay
- * where doubles are as dense as they were, so that moving rounds no coordinate: what met exactly still does.
+ * A world of any size: cities on a grid, each generated or a copy of the real one. They stay where doubles are as dense
+ * as they were, so that moving rounds no coordinate: what met exactly still does.
  */
 public final class CityCopies {
 
@@ -45,7 +45,7 @@ public final class CityCopies {
         this.size = first.size();
     }
 
-    /** Made-up cities of consecutive seeds, or copies of the one whose data is in this folder. */
+    /** Generated cities of consecutive seeds, or copies of the one whose data is in this directory. */
     public static CityCopies of(long seed, @Nullable Path data) throws MeasurementException {
         if (data == null) {
             return new CityCopies(
@@ -97,7 +97,7 @@ public final class CityCopies {
         double earliest = Math.ceil((least - min) / step);
         double latest = Math.floor((most - max) / step) - (count - 1);
         if (earliest > latest) {
-            throw new MeasurementException(count + " cities have no room beside each other");
+            throw new MeasurementException(count + " cities do not fit side by side; lower --entities");
         }
         return step * Math.max(earliest, Math.min(latest, -(count / 2)));
     }

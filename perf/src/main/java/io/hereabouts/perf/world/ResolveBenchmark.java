@@ -27,8 +27,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * What it costs to resolve a neighborhood: the world in memory, the world in PostGIS, and SQL written for the case on the
- * same tables take turns with the same references. All three have to give the same answer.
+ * The cost of resolving a neighborhood: the world in memory, the world in PostGIS, and hand-written SQL on the same
+ * tables take turns with the same references. All three have to give the same answer.
  */
 @Command(
         name = "resolve",
@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
         })
 final class ResolveBenchmark extends Benchmark {
 
-    private static final double MOST_TIMES_SQL = 1.1;
-    private static final double MOST_TIMES_FASTER = 1;
+    private static final double MAX_TIMES_SQL = 1.1;
+    private static final double MAX_TIMES_FASTER = 1;
     private static final List<String> CANDIDATES = List.of("memory", "PostGIS", "SQL");
     private static final int MEMORY = 0;
     private static final int POSTGIS = 1;
@@ -85,7 +85,7 @@ final class ResolveBenchmark extends Benchmark {
             List<PhysicalEntity> entities = cities.entities(n);
             try (ResolveWorlds worlds = ResolveWorlds.fill(postgis.server(), entities, progress)) {
                 if (n == sizes.get(0)) {
-                    result.note(worlds.versions() + "; a time is the median of a round's questions");
+                    result.note(worlds.versions() + "; a time is the median of a round's queries");
                 }
                 measure(size, entities, worlds, result);
             } catch (SQLException | WorldUnavailableException | UnresolvableException e) {
@@ -160,8 +160,8 @@ final class ResolveBenchmark extends Benchmark {
         millis.forEach(result::figure);
         result.figure(againstSql).figure(inMemory);
         if (!shape.metres()) {
-            result.target(Target.atMost(MOST_TIMES_SQL, againstSql));
+            result.target(Target.atMost(MAX_TIMES_SQL, againstSql));
         }
-        result.target(Target.atMost(MOST_TIMES_FASTER, inMemory));
+        result.target(Target.atMost(MAX_TIMES_FASTER, inMemory));
     }
 }

@@ -5,7 +5,7 @@ import io.hereabouts.resolver.world.WorldUnavailableException;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Who resolves. */
+/** A way to resolve a neighborhood. */
 public interface ResolveCandidate {
 
     /** The ids of the neighborhood, by their {@code toString}, each once and in any order. */

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
 /**
- * One case asked of all contenders: each question of one after the other. Of any two, each comes first equally often,
+ * One case asked of all candidates: each question of one after the other. Of any two, each comes first equally often,
  * since the second finds in the database's buffers what the first has read. For one thread.
  */
 public final class ResolveRound {
@@ -67,7 +67,7 @@ public final class ResolveRound {
         return queries;
     }
 
-    /** Of this contender, the same as of the first one. */
+    /** Of this candidate, the same as of the first one. */
     public int equalAnswers(int candidate) {
         return equalAnswers[candidate];
     }
@@ -77,7 +77,7 @@ public final class ResolveRound {
         return differences;
     }
 
-    /** The median of this contender. */
+    /** The median of this candidate. */
     public double millis(int candidate) {
         return nanos.get(candidate).getValueAtPercentile(50) / 1e6;
     }

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three minutes of {@code perf ledger}: with this seed everything that can be killed is killed once, a router stands still for
- * longer than its session lasts, and the clients of an edge are cut off. {@code hereabouts.ledger.rate} says how many
+ * Three minutes of {@code perf chaos}: with this seed everything that can be killed is killed once, a router stalls for
+ * longer than its session lasts, and the clients of an edge are cut off. {@code hereabouts.chaos.rate} says how many
  * publications there are a second.
  */
 @Tag("chaos")
 class ChaosIT {
 
-    private static final long SEED = Long.getLong("hereabouts.ledger.seed", 10);
-    private static final int RATE = Integer.getInteger("hereabouts.ledger.rate", 100);
+    private static final long SEED = Long.getLong("hereabouts.chaos.seed", 10);
+    private static final int RATE = Integer.getInteger("hereabouts.chaos.rate", 100);
     private static final List<Fault> FAULTS =
             List.of(Fault.EDGE, Fault.ROUTER, Fault.RESOLVER, Fault.KAFKA, Fault.STALL, Fault.CUT);
 
@@ -36,7 +36,7 @@ class ChaosIT {
                 .hasSize(3)
                 .allSatisfy(invariant -> assertThat(invariant.expected()).isPositive());
         assertThat(result.figures())
-                .filteredOn(figure -> figure.of().endsWith("until well and nothing late"))
+                .filteredOn(figure -> figure.of().endsWith("recovery time"))
                 .as("each fault happened")
                 .hasSameSizeAs(FAULTS);
         assertThat(result.figures())

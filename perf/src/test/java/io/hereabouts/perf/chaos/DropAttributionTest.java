@@ -2,6 +2,7 @@ package io.hereabouts.perf.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.schemas.mqtt.DropReason;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class DropAttributionTest {
     @Test
     void shouldTakeAsManyPublicationsAsWereCounted() {
         List<Long> undeliveredPublications = List.of(4L, 1L, 2L);
-        Map<String, Long> counted = Map.of(DropAttribution.KAFKA, 1L, DropAttribution.REFUSED, 1L);
+        Map<String, Long> counted = Map.of(DropReason.KAFKA.tag(), 1L, DropReason.REFUSED.tag(), 1L);
 
         assertThat(DropAttribution.explain(5, 0, undeliveredPublications, counted)
                         .dropped())
@@ -43,7 +44,7 @@ class DropAttributionTest {
 
     @Test
     void shouldExplainPublicationsAndCopiesTogether() {
-        assertThat(DropAttribution.explain(7, 0, List.of(3L, 4L), Map.of(DropAttribution.KAFKA, 1L, "offline", 4L))
+        assertThat(DropAttribution.explain(7, 0, List.of(3L, 4L), Map.of(DropReason.KAFKA.tag(), 1L, "offline", 4L))
                         .dropped())
                 .containsExactly(Map.entry("offline", 4L), Map.entry("publication", 3L));
     }

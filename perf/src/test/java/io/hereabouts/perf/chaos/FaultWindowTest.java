@@ -18,7 +18,7 @@ class FaultWindowTest {
             0);
 
     @Test
-    void shouldBalanceWhereEverythingCame() {
+    void shouldAccountForEveryDeliveredCopy() {
         publish(1, 2);
         window.accepted(1, false);
         received(1, 0, 0, "a");
@@ -52,14 +52,14 @@ class FaultWindowTest {
 
         assertThat(window.isComplete()).isTrue();
         assertThat(window.close(Map.of(), 0).get(2)).satisfies(totals -> {
-            assertThat(totals.doubtful()).isEqualTo(1);
+            assertThat(totals.inDoubt()).isEqualTo(1);
             assertThat(totals.expected()).isZero();
             assertThat(totals.unexplained()).isZero();
         });
     }
 
     @Test
-    void shouldKnowRepeatsByTheirIdAndByWhoSentAgain() {
+    void shouldClassifyDuplicatesByIdAndResend() {
         publish(1, 2);
         publish(2, 2);
         window.accepted(1, false);
@@ -74,7 +74,7 @@ class FaultWindowTest {
     }
 
     @Test
-    void shouldFindOrderAndFilterBroken() {
+    void shouldDetectViolationsOfOrderAndFilter() {
         publish(1, 2);
         publish(2, 2);
         received(2, 1, 2, "b");

@@ -26,7 +26,7 @@ class QosTotalsTest {
     }
 
     @Test
-    void shouldLetRepeatsOfQos2BeMarkedAndBoundedAfterAnEdgeKillAndNeverElse() {
+    void shouldAllowBoundedQos2DuplicatesOnlyAfterAnEdgeKill() {
         QosTotals.DuplicateCounts sameId = new QosTotals.DuplicateCounts(7, 0, 0);
 
         assertThat(totals(2, 10, sameId).violations(Fault.EDGE, 7)).isEmpty();
@@ -45,7 +45,7 @@ class QosTotalsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void shouldNeverExcuseARepeatWithAnotherIdThatNobodySentAgain(int qos) {
+    void shouldRejectADuplicateWithAnotherIdThatWasNotResent(int qos) {
         assertThat(totals(qos, 10, new QosTotals.DuplicateCounts(0, 0, 1)).violations(Fault.EDGE, 100))
                 .hasSize(1);
     }
@@ -71,7 +71,7 @@ class QosTotalsTest {
 
         assertThat(both)
                 .hasToString("QoS 0: 9 expected = 5 delivered + 3 dropped {offline=3} + 1 unexplained; 6 in doubt,"
-                        + " 6 repeats (1 with the same publication-id, 2 taken twice, 3 otherwise)");
+                        + " 6 duplicates (1 with the same publication-id, 2 accepted twice, 3 otherwise)");
         assertThat(both.overcounted()).isEqualTo(4);
     }
 

@@ -38,16 +38,16 @@ class AlternativesIT {
                 .allSatisfy(b -> assertThat(b.actual()).as(b.of()).isEqualTo(b.expected()))
                 .contains(new Invariant("fan-out 1, 10 neighborhoods: deliveries", 2 * 20_000, 2 * 20_000))
                 .contains(new Invariant(
-                        "fan-out 1, 10 neighborhoods: right records by the table", 2 * 20_000, 2 * 20_000));
+                        "fan-out 1, 10 neighborhoods: correct records by the table", 2 * 20_000, 2 * 20_000));
         assertThat(result.invariants())
                 .filteredOn(invariant -> invariant.of().endsWith(": copies delivered"))
                 .hasSize(4)
                 .allSatisfy(invariant -> assertThat(invariant.expected()).isGreaterThan(100));
         // each publication is about one entity, in one zone of three
-        assertThat(figure(result, "Hereabouts: copies sent to subscribers a publication"))
+        assertThat(figure(result, "Hereabouts: copies sent to subscribers per publication"))
                 .isEqualTo(1);
         // those that nobody waits for may come after the round
-        assertThat(figure(result, "broadcast: copies sent to subscribers a publication"))
+        assertThat(figure(result, "broadcast: copies sent to subscribers per publication"))
                 .isBetween(2.9, 3.1);
     }
 

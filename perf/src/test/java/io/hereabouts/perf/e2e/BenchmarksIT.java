@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each measurement of a stack for real, at a scale where its time says nothing: what counts is that its books balance. */
+/** Each measurement of a stack for real, at a scale where its time says nothing: what counts is that its invariants hold. */
 @Tag("perf")
 class BenchmarksIT {
 

@@ -23,7 +23,7 @@ class SubscriberStatsTest {
     }
 
     @Test
-    void shouldCountDisorderOfOneEntityOnly() {
+    void shouldCountOutOfOrderMessagesPerEntity() {
         subscriberStats.received(2, 0, 0, MILLI);
         subscriberStats.received(1, 1, 0, MILLI);
         assertThat(subscriberStats.outOfOrder()).isZero();

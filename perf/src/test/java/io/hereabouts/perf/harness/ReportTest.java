@@ -25,7 +25,7 @@ class ReportTest {
     }
 
     @Test
-    void shouldShowFiguresBooksAndTargets() {
+    void shouldShowFiguresInvariantsAndTargets() {
         String text = Report.text(result(3, 1.5));
 
         assertThat(text.lines().toList())
@@ -37,7 +37,7 @@ class ReportTest {
                         "router CPU        1.50        1.25        1.75  µs",
                         "invariant     expected      actual",
                         "deliveries           3           3",
-                        "the books balance",
+                        "all invariants hold",
                         "target router CPU ≤ 1.50 µs: 1.50, met");
     }
 
@@ -48,7 +48,7 @@ class ReportTest {
         assertThat(wrong.invariantsHold()).isFalse();
         assertThat(wrong.meetsTargets()).isFalse();
         assertThat(Report.text(wrong))
-                .contains("4  DIFFERS", "the books do NOT balance", "target router CPU ≤ 1.49 µs: 1.50, MISSED");
+                .contains("4  DIFFERS", "an invariant is VIOLATED", "target router CPU ≤ 1.49 µs: 1.50, MISSED");
     }
 
     @Test

@@ -14,7 +14,7 @@ class PacedLookupsTest {
     private static final long SLOW_NANOS = 1_000_000;
 
     @Test
-    void shouldTellThatAModeDoesNotKeepTheRate() throws Exception {
+    void shouldDetectThatAModeDoesNotKeepTheRate() throws Exception {
         PacedLookups.Pace pace = PacedLookups.run(new Slow(), List.of(EntityId.of("e")), RATE, 20);
 
         assertThat(pace.micros()).isGreaterThanOrEqualTo(SLOW_NANOS / 1_001.0);

@@ -8,7 +8,7 @@ import io.hereabouts.perf.harness.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each measurement of a router for real, at a scale where its time says nothing: what counts are its books. */
+/** Each measurement of a router for real, at a scale where its time says nothing: what counts are its invariants. */
 @Tag("perf")
 class RouterBenchmarksIT {
 
@@ -49,7 +49,7 @@ class RouterBenchmarksIT {
     }
 
     @Test
-    void shouldGrowWithoutLosingAnything() throws Exception {
+    void shouldScaleOutWithoutLosingAnything() throws Exception {
         Result result = Benchmarks.run("route scale --partitions 1,3 --edges 2 --neighborhoods 20 --instances 2"
                 + " --records 20000 --rounds 1 --entities 2000 --payload 64 --rate 2000 --seconds 2");
 

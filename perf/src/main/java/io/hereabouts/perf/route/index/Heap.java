@@ -2,7 +2,7 @@ package io.hereabouts.perf.route.index;
 
 import java.lang.management.ManagementFactory;
 
-/** What objects take. No state. */
+/** Measures heap usage. No state. */
 final class Heap {
 
     private static final int COLLECTIONS = 3;

@@ -24,8 +24,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * What the filter index of a partition weighs and how long a lookup takes, against other ways to keep the same pairs. JMH
- * gives each way and shape a JVM of its own, one after the other.
+ * Heap usage and lookup time of one partition's filter index, against other ways to store the same pairs. JMH gives
+ * each way and shape a JVM of its own, one after the other.
  */
 @Command(
         name = "index",
@@ -37,7 +37,7 @@ public final class IndexBenchmark extends Benchmark {
     private static final int FILTER_SIZE = 1_000;
     private static final int FAN_OUT = 10;
 
-    private static final double MOST_BYTES_A_PAIR = 12;
+    private static final double MAX_BYTES_PER_PAIR = 12;
 
     /** The largest ratio of two filter sizes' lookup times that is still called flat. */
     private static final double FLAT = 1.5;
@@ -70,7 +70,7 @@ public final class IndexBenchmark extends Benchmark {
         return Map.of("stores", noStores ? "without" : "with");
     }
 
-    /** One contender with one shape. */
+    /** One candidate with one shape. */
     private record Figures(Measurement nanos, Measurement bytes) {}
 
     @Override
@@ -86,7 +86,7 @@ public final class IndexBenchmark extends Benchmark {
             String name = "fan-out " + shape.fanOut();
             Figures index = measure(name, IndexKind.INDEX, shape, 0, result);
             if (shape.fanOut() >= FAN_OUT) {
-                result.target(Target.atMost(MOST_BYTES_A_PAIR, index.bytes()));
+                result.target(Target.atMost(MAX_BYTES_PER_PAIR, index.bytes()));
             }
             for (IndexKind other : baselines) {
                 Measurement nanos = measure(name, other, shape, 0, result).nanos();
@@ -102,7 +102,7 @@ public final class IndexBenchmark extends Benchmark {
             }
             String name = String.format(Locale.ROOT, "neighborhoods of %,d", size);
             Figures index = measure(name, IndexKind.INDEX, shape, 0, result);
-            result.target(Target.atMost(MOST_BYTES_A_PAIR, index.bytes()));
+            result.target(Target.atMost(MAX_BYTES_PER_PAIR, index.bytes()));
             if (first == null) {
                 first = index.nanos();
             } else {
@@ -123,7 +123,7 @@ public final class IndexBenchmark extends Benchmark {
             double added = stats.pairs();
             Figures figures = new Figures(
                     new Measurement(title + ", lookup", "ns", rounds(run)),
-                    Measurement.single(title + ", heap a pair", "bytes", stats.heap() / added));
+                    Measurement.single(title + ", heap per pair", "bytes", stats.heap() / added));
             List<Double> cpu = stats.cpuNanos();
             result.figure(new Measurement(title + ", lookup, CPU", "ns", cpu.subList(rounds, 2 * rounds)));
             result.figure(figures.nanos()).figure(figures.bytes());
@@ -132,10 +132,10 @@ public final class IndexBenchmark extends Benchmark {
                         Measurement.single(title + ", heapBytes() ÷ heap", "×", (double) stats.gauge() / stats.heap()));
             }
             if (stats.outside() > 0) {
-                result.figure(Measurement.single(title + ", files a pair", "bytes", stats.outside() / added));
+                result.figure(Measurement.single(title + ", files per pair", "bytes", stats.outside() / added));
             }
             result.figure(Measurement.single(title + ", filled at", "pairs/s", added / stats.fillSeconds()));
-            result.invariant(title + ", right answers", stats.checked(), stats.right());
+            result.invariant(title + ", correct answers", stats.checked(), stats.right());
             return figures;
         }
     }

@@ -2,10 +2,10 @@ package io.hereabouts.perf.route.index;
 
 import java.util.List;
 
-/** Who keeps the pairs and is asked for the neighborhoods of an entity. For one thread. */
+/** A structure that stores the pairs and finds the neighborhoods of an entity. For one thread. */
 interface IndexCandidate extends AutoCloseable {
 
-    /** A gauge that this contender does not have. */
+    /** A gauge that this candidate does not have. */
     long NO_GAUGE = -1;
 
     /** Adds a neighborhood with these entities, each once. */

@@ -19,7 +19,7 @@ enum IndexKind {
         return title;
     }
 
-    /** An empty one, with its files, if it has any, in this folder. */
+    /** An empty one, with its files, if it has any, in this directory. */
     IndexCandidate open(Path directory) {
         return switch (this) {
             case INDEX -> new FilterIndexCandidate();

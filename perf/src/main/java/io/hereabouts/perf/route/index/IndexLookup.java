@@ -21,8 +21,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * What JMH runs in a JVM of its own: fills one {@link IndexKind} with one {@link IndexShape}, weighs it, and looks up random
- * entities. What is weighed goes to a file, see {@link IndexStats}, since JMH only brings back times.
+ * The JMH benchmark, in a JVM of its own: fills one {@link IndexKind} with one {@link IndexShape}, measures its heap,
+ * and looks up random entities. What is weighed goes to a file, see {@link IndexStats}, since JMH only brings back
+ * times.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -51,7 +52,7 @@ public class IndexLookup {
     @Param("0")
     public int missPercent;
 
-    /** For files of a store and for the facts. */
+    /** For files of a store and for the statistics. */
     @Param("")
     public String directory = "";
 
@@ -80,7 +81,7 @@ public class IndexLookup {
         firstMiss = missPercent == 0 ? Integer.MAX_VALUE : (int) (entities * (100L - missPercent) / 100);
         random = seed;
         long heap = Heap.used() - before;
-        int right = shape.rightAnswers(filled, CHECKED);
+        int right = shape.correctAnswers(filled, CHECKED);
         stats = new IndexStats(
                 added, seconds, heap, filled.heapGauge(), filled.outsideOfHeap(), CHECKED, right, List.of());
     }
@@ -90,7 +91,7 @@ public class IndexLookup {
     public int lookup() {
         random += 0x9E3779B97F4A7C15L;
         int entity = IndexShape.below(entities, random);
-        // strangers have numbers that were not dealt
+        // misses have numbers outside of the index
         lookups++;
         IndexCandidate of = candidate;
         return of == null ? 0 : of.find(keys.key(entity < firstMiss ? entity : ~entity));

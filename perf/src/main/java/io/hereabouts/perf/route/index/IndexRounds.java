@@ -47,7 +47,7 @@ public final class IndexRounds {
             shape.fill(candidate);
             candidates.put(kind, candidate);
             nanos.put(kind, new ArrayList<>());
-            result.invariant(kind.title() + ", right answers", CHECKED, shape.rightAnswers(candidate, CHECKED));
+            result.invariant(kind.title() + ", correct answers", CHECKED, shape.correctAnswers(candidate, CHECKED));
         }
         for (int r = -rounds; r < rounds; r++) {
             for (Map.Entry<IndexKind, IndexCandidate> entry : candidates.entrySet()) {
@@ -67,9 +67,11 @@ public final class IndexRounds {
         IndexCandidate index = IndexKind.INDEX.open(Path.of(""));
         long added = shape.fill(index);
         double heap = Heap.used() - before;
-        result.figure(Measurement.single(title + ", heap a pair", "bytes", heap / added))
+        result.figure(Measurement.single(title + ", heap per pair", "bytes", heap / added))
                 .invariant(
-                        title + ", right answers at fan-out " + FAN_OUT, CHECKED, shape.rightAnswers(index, CHECKED));
+                        title + ", correct answers at fan-out " + FAN_OUT,
+                        CHECKED,
+                        shape.correctAnswers(index, CHECKED));
     }
 
     private static double cpuNanos(IndexShape shape, IndexCandidate candidate, long seed, int lookups) {

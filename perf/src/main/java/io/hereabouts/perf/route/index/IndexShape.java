@@ -8,8 +8,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * One shape of (neighborhood, entity) pairs. The entities are dealt {@link #layers} times, each time in another order,
- * into neighborhoods of nearly equal size; an entity is left out of a deal at random, so that fan-outs differ and
+ * One shape of (neighborhood, entity) pairs. The entities are distributed {@link #layers} times, each time in another order,
+ * into neighborhoods of nearly equal size; an entity is left out of a layer at random, so that fan-outs differ and
  * {@code fanOut} is their mean. Nothing is kept: everything follows from the numbers.
  *
  * @param pairs about how many; the exact number follows from who is left out
@@ -49,11 +49,11 @@ record IndexShape(long seed, long pairs, int fanOut, int filterSize) {
         int layer = neighborhood / neighborhoodsOfLayer();
         int from = neighborhood % neighborhoodsOfLayer() * places();
         int to = Math.min(entities(), from + places());
-        Dealing dealing = dealing(layer);
+        Permutation permutation = permutation(layer);
         int[] found = new int[to - from];
         int count = 0;
         for (int place = from; place < to; place++) {
-            int entity = dealing.entityAt(place);
+            int entity = permutation.entityAt(place);
             if (isIn(entity, layer)) {
                 found[count++] = entity;
             }
@@ -61,12 +61,12 @@ record IndexShape(long seed, long pairs, int fanOut, int filterSize) {
         return Arrays.copyOf(found, count);
     }
 
-    /** What {@link IndexCandidate#sum} must answer, by the rule of dealing and not by an index. */
+    /** What {@link IndexCandidate#sum} must answer, computed without an index. */
     long answer(int entity) {
         long sum = 0;
         for (int layer = 0; layer < layers(); layer++) {
             if (isIn(entity, layer)) {
-                int place = dealing(layer).placeOf(entity);
+                int place = permutation(layer).placeOf(entity);
                 sum += handle(layer * neighborhoodsOfLayer() + place / places());
             }
         }
@@ -91,7 +91,7 @@ record IndexShape(long seed, long pairs, int fanOut, int filterSize) {
     }
 
     /** How many of so many answers are those that they must be. */
-    int rightAnswers(IndexCandidate candidate, int checked) {
+    int correctAnswers(IndexCandidate candidate, int checked) {
         KeyGenerator keys = new KeyGenerator();
         int right = 0;
         for (int i = 0; i < checked; i++) {
@@ -116,8 +116,8 @@ record IndexShape(long seed, long pairs, int fanOut, int filterSize) {
         return layers() == 1 || (mix(seed ^ ((long) entity << 20) ^ layer) >>> 1) % layers() < fanOut;
     }
 
-    private Dealing dealing(int layer) {
-        return Dealing.of(entities(), mix(seed + layer) >>> 1);
+    private Permutation permutation(int layer) {
+        return Permutation.of(entities(), mix(seed + layer) >>> 1);
     }
 
     /** The handle of {@link #id}. */
@@ -137,14 +137,14 @@ record IndexShape(long seed, long pairs, int fanOut, int filterSize) {
     }
 
     /** An order of the numbers below {@code size}: {@code place · factor + shift}, modulo size. */
-    private record Dealing(long size, long factor, long inverse, long shift) {
+    private record Permutation(long size, long factor, long inverse, long shift) {
 
-        static Dealing of(int size, long random) {
+        static Permutation of(int size, long random) {
             long factor = size == 1 ? 1 : 1 + random % (size - 1L);
             while (gcd(factor, size) != 1) {
                 factor++;
             }
-            return new Dealing(size, factor % size, inverse(factor, size), (random >>> 20) % size);
+            return new Permutation(size, factor % size, inverse(factor, size), (random >>> 20) % size);
         }
 
         int entityAt(int place) {

@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a filled contender is like; from the JVM that filled it to the one that reports.
+ * Statistics of a filled candidate, passed from the JVM that filled it to the one that reports.
  *
  * @param pairs exactly how many were added
  * @param fillSeconds with making the ids
  * @param heap bytes used after garbage collection, less what was used before
  * @param gauge bytes that it believes to take, or {@link IndexCandidate#NO_GAUGE}
  * @param outside bytes of files
- * @param checked answers that were compared with the rule of dealing
+ * @param checked answers that were compared with the computed ones
  * @param right how many of them were equal
  * @param cpuNanos CPU time of a lookup in each round, those that are not counted included
  */
@@ -29,7 +29,7 @@ record IndexStats(
         List<Double> cpuNanos) {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
-    private static final String FILE = "facts.json";
+    private static final String FILE = "stats.json";
 
     IndexStats withCpuNanos(List<Double> rounds) {
         return new IndexStats(pairs, fillSeconds, heap, gauge, outside, checked, right, List.copyOf(rounds));
@@ -43,7 +43,7 @@ record IndexStats(
         try {
             return MAPPER.readValue(directory.resolve(FILE).toFile(), IndexStats.class);
         } catch (IOException e) {
-            throw new MeasurementException("the JVM that fills an index left no facts", e);
+            throw new MeasurementException("the JVM that fills an index wrote no statistics", e);
         }
     }
 }

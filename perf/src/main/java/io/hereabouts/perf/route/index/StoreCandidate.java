@@ -49,7 +49,7 @@ final class StoreCandidate implements IndexCandidate {
         return new StoreCandidate(Stores.inMemoryKeyValueStore("pairs").get(), directory);
     }
 
-    /** {@code Stores.persistentKeyValueStore}, with its files in this folder. */
+    /** {@code Stores.persistentKeyValueStore}, with its files in this directory. */
     static StoreCandidate rocksDb(Path directory) {
         return new StoreCandidate(Stores.persistentKeyValueStore("pairs").get(), directory);
     }
