@@ -107,7 +107,9 @@ class CommandsIT {
 
         assertUsage(kafka("topics", "expand"), "expected either --partitions or --abort");
         assertUsage(kafka("topics", "expand", "--partitions", "5"), "they can only become more, expected more than 12");
-        assertUsage(kafka("topics", "expand", "--abort"), "nothing grows: there is only generation 1 (12 partitions)");
+        assertUsage(
+                kafka("topics", "expand", "--abort"),
+                "no expansion is under way: there is only generation 1 (12 partitions)");
 
         CommandResult expanded = kafka("topics", "expand", "--partitions", "13");
         assertThat(expanded.code()).as(expanded.err()).isZero();

@@ -82,7 +82,7 @@ public final class Component implements AutoCloseable {
     /**
      * Starts a component; it does its work when this returns.
      *
-     * @param waits told what is being waited for, such as Kafka, whenever that changes
+     * @param waits notified of what is being waited for, such as Kafka, whenever that changes
      * @throws StartException if Kafka, its topics or the world are not there in time, or something is wrong with them
      */
     public static Component start(Kind kind, StackSettings settings, Consumer<String> waits)
@@ -165,9 +165,9 @@ public final class Component implements AutoCloseable {
         }
     }
 
-    private void waitsFor(String obstacle) {
-        health.starting(kind.toString(), obstacle);
-        waits.accept(obstacle);
+    private void waitsFor(String waitingFor) {
+        health.starting(kind.toString(), waitingFor);
+        waits.accept(waitingFor);
     }
 
     private Duration startTimeout() {

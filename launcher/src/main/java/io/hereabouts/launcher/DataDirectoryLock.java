@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Reserves the folder of a stack's data for one stack at a time: two would spoil each other's Kafka. */
+/** Locks the data directory: two stacks in it would corrupt each other's Kafka log. */
 final class DataDirectoryLock implements AutoCloseable {
 
     private final FileChannel channel;
@@ -19,32 +19,34 @@ final class DataDirectoryLock implements AutoCloseable {
     }
 
     /**
-     * Makes the folder if it is not there, and takes it.
+     * Creates the directory if necessary, and locks it.
      *
      * @throws IOException if another stack has it, or it cannot be made or written to; the message names the setting
      */
-    static DataDirectoryLock acquire(Path folder) throws IOException {
-        FileChannel channel = open(folder);
-        if (!isTaken(channel)) {
+    static DataDirectoryLock acquire(Path directory) throws IOException {
+        FileChannel channel = open(directory);
+        if (!isLocked(channel)) {
             return new DataDirectoryLock(channel);
         }
         channel.close();
-        throw new IOException(folder.toAbsolutePath()
-                + " is the data folder of a stack that runs: stop that one, or set 'data' to another folder");
+        throw new IOException(directory.toAbsolutePath()
+                + " is the data directory of a stack that runs: stop that one, or set 'data' to another directory");
     }
 
-    private static FileChannel open(Path folder) throws IOException {
+    private static FileChannel open(Path directory) throws IOException {
         try {
-            Files.createDirectories(folder);
-            return FileChannel.open(folder.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            Files.createDirectories(directory);
+            return FileChannel.open(directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (FileSystemException e) {
             // its message is often nothing but a path
             throw new IOException(
-                    folder.toAbsolutePath() + " cannot be the data folder: " + e + "; set 'data' to another folder", e);
+                    directory.toAbsolutePath() + " cannot be the data directory: " + e
+                            + "; set 'data' to another directory",
+                    e);
         }
     }
 
-    private static boolean isTaken(FileChannel channel) throws IOException {
+    private static boolean isLocked(FileChannel channel) throws IOException {
         try {
             // held until the channel is closed, or the process ends in whatever way
             FileLock lock = channel.tryLock();

@@ -25,7 +25,7 @@ import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.MetadataVersion;
 
 /**
- * One Kafka broker that is its own controller (KRaft), in this process, on a loopback port, with its data in a folder
+ * One Kafka broker that is its own controller (KRaft), in this process, on a loopback port, with its data in a directory
  * that survives it. For trying Hereabouts out and for tests: one copy of everything, no security.
  */
 public final class EmbeddedKafka implements AutoCloseable {
@@ -43,9 +43,9 @@ public final class EmbeddedKafka implements AutoCloseable {
     /**
      * Starts the broker and returns when it answers.
      *
-     * @param data folder for its log; formatted if it is new
+     * @param data directory for its log; formatted if it is new
      * @param port on 127.0.0.1, or 0 for any free one
-     * @throws IOException if the folder cannot be written, the port is taken, or it does not answer within a minute
+     * @throws IOException if the directory cannot be written, the port is taken, or it does not answer within a minute
      */
     public static EmbeddedKafka launch(Path data, int port) throws IOException, InterruptedException {
         return launch(data, port, settings -> {});

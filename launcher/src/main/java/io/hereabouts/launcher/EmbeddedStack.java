@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Everything in one process: Kafka (unless the settings name one), world model, resolver, router, edge. Started in this
  * order, closed in reverse; a start that fails names the step and closes what was started. What it keeps is in the data
- * folder of the settings, which only the user deletes.
+ * directory of the settings, which only the user deletes.
  */
 public final class EmbeddedStack implements AutoCloseable {
 

@@ -15,21 +15,21 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Reads files of entities into a world. What is wrong is reported and counted, and the import goes on. */
+/** Reads files of entities into a world. What is wrong is reported and counted, and the import continues. */
 public final class WorldImport {
 
-    /** Told how it goes, on the thread that imports. */
+    /** Notified of progress, on the thread that imports. */
     public interface Progress {
         /** So many bytes of a file were read. */
         void read(String file, long bytes, long of);
 
-        /** An entity's geometry was wrong and was mended. */
+        /** An entity's geometry was invalid and was repaired. */
         void repaired(String file, Feature.Entity feature);
 
         /** An entity has the id of an earlier one of the file and replaces it. */
-        void repeated(String file, Feature.Entity feature);
+        void duplicate(String file, Feature.Entity feature);
 
-        /** A feature is wrong and was left out. */
+        /** A feature is invalid and was skipped. */
         void bad(String file, Feature.Bad feature);
     }
 
@@ -58,7 +58,7 @@ public final class WorldImport {
                             progress.repaired(file.name(), read);
                         }
                         if (read.duplicate()) {
-                            progress.repeated(file.name(), read);
+                            progress.duplicate(file.name(), read);
                         }
                     } else if (feature instanceof Feature.Bad wrong) {
                         progress.bad(file.name(), wrong);

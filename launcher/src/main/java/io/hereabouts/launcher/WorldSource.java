@@ -25,7 +25,7 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
     private final WorldModel world;
     private final Optional<EntitiesFeed> feed;
 
-    private WorldSource(StackSettings settings, Wiring wiring, MeterRegistry metrics, Duration atMost)
+    private WorldSource(StackSettings settings, Wiring wiring, MeterRegistry metrics, Duration timeout)
             throws WorldUnavailableException, InterruptedException {
         if (settings.world().kind() == StackSettings.Kind.POSTGIS) {
             this.world = started.add(postgis(wiring));
@@ -34,10 +34,10 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
         }
         InMemoryWorld memory = started.add(new InMemoryWorld(wiring.resolution()));
         EntitiesFeed entities = started.add(EntitiesFeed.start(wiring.kafka(), wiring.topics(), memory, metrics));
-        if (!entities.awaitReady(atMost)) {
+        if (!entities.awaitReady(timeout)) {
             String reason = entities.dead()
                     .orElse("the Kafka topic " + wiring.topics().entities() + " at "
-                            + wiring.kafka().bootstrapServers() + " was not read within " + atMost.toSeconds() + " s");
+                            + wiring.kafka().bootstrapServers() + " was not read within " + timeout.toSeconds() + " s");
             started.close();
             throw new WorldUnavailableException(reason, new TimeoutException());
         }
@@ -46,15 +46,15 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
     }
 
     /** Opens the world as it is now; it follows later changes. */
-    public static WorldSource open(StackSettings settings, Wiring wiring, MeterRegistry metrics, Duration atMost)
+    public static WorldSource open(StackSettings settings, Wiring wiring, MeterRegistry metrics, Duration timeout)
             throws WorldUnavailableException, InterruptedException {
-        return new WorldSource(settings, wiring, metrics, atMost);
+        return new WorldSource(settings, wiring, metrics, timeout);
     }
 
     /** As above, for a command that counts nothing. */
-    public static WorldSource open(StackSettings settings, Wiring wiring, Duration atMost)
+    public static WorldSource open(StackSettings settings, Wiring wiring, Duration timeout)
             throws WorldUnavailableException, InterruptedException {
-        return open(settings, wiring, new SimpleMeterRegistry(), atMost);
+        return open(settings, wiring, new SimpleMeterRegistry(), timeout);
     }
 
     static PostgisWorld postgis(Wiring wiring) throws WorldUnavailableException {

@@ -22,7 +22,7 @@ class DataDirectoryLockTest {
             assertThatThrownBy(() -> DataDirectoryLock.acquire(data))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(data.toString())
-                    .hasMessageContaining("set 'data' to another folder");
+                    .hasMessageContaining("set 'data' to another directory");
         }
         try (DataDirectoryLock second = DataDirectoryLock.acquire(data)) {
             assertThat(second).isNotNull();
@@ -34,7 +34,7 @@ class DataDirectoryLockTest {
         Path file = Files.createFile(folder.resolve("file"));
         assertThatThrownBy(() -> DataDirectoryLock.acquire(file))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(file + " cannot be the data folder: ")
-                .hasMessageContaining("set 'data' to another folder");
+                .hasMessageContaining(file + " cannot be the data directory: ")
+                .hasMessageContaining("set 'data' to another directory");
     }
 }

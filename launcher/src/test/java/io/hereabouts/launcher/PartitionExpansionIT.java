@@ -123,17 +123,17 @@ class PartitionExpansionIT {
         try (EmbeddedStack stack = launch(Map.of("topics.partitions", "2"));
                 Load load = new Load(stack.mqttPort())) {
             assertRefused(stack, expansion -> expansion.to(1), "they can only become more, expected more than 2");
-            assertRefused(stack, PartitionExpansion::abort, "nothing grows");
+            assertRefused(stack, PartitionExpansion::abort, "no expansion is under way");
             killAt(stack, "made", expansion -> expansion.to(5));
-            assertRefused(stack, expansion -> expansion.to(4), "a growth to 5 partitions is under way");
+            assertRefused(stack, expansion -> expansion.to(4), "an expansion to 5 partitions is under way");
             await().atMost(TIMEOUT).until(() -> groups(stack).containsAll(NEXT_GROUPS));
-            killAt(stack, "took", PartitionExpansion::abort);
+            killAt(stack, "aborted", PartitionExpansion::abort);
             killAt(stack, "removed", PartitionExpansion::abort);
             try (PartitionExpansion expansion = expansion(stack, line -> {})) {
                 expansion.abort();
             }
             assertThat(groups(stack)).doesNotContainAnyElementsOf(NEXT_GROUPS);
-            assertRefused(stack, PartitionExpansion::abort, "nothing grows");
+            assertRefused(stack, PartitionExpansion::abort, "no expansion is under way");
             assertThat(now(stack).all()).containsExactly(Generation.first(2));
 
             killAt(stack, "takes no more writes", expansion -> expansion.to(3));

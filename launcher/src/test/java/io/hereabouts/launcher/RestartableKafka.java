@@ -1,6 +1,5 @@
 package io.hereabouts.launcher;
 
-import io.hereabouts.launcher.KafkaMain;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Jvm;

@@ -7,7 +7,7 @@ import org.apache.kafka.streams.processor.api.RecordMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the record for {@code dead-letters} from one that cannot be routed: unchanged if there is room, with headers
+ * Builds the record for {@code dead-letters} from one that cannot be routed: unchanged if it fits, with headers
  * that say why. No state.
  */
 final class DeadLetter {

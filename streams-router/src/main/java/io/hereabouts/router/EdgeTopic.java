@@ -1,6 +1,6 @@
 package io.hereabouts.router;
 
-/** The Kafka topic of one edge, and whether it was there when last looked for. Thread-safe. */
+/** The Kafka topic of one edge, and whether it existed at the last check. Thread-safe. */
 final class EdgeTopic {
 
     private final String name;

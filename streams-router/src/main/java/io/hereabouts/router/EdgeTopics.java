@@ -16,11 +16,11 @@ interface EdgeTopics {
      *
      * @throws org.apache.kafka.common.errors.TimeoutException if Kafka does not answer in time
      */
-    boolean ask(EdgeTopic topic);
+    boolean checkExists(EdgeTopic topic);
 
     /** Whether the edge is alive: it has a lease that was renewed lately. */
-    boolean lives(EdgeId edge);
+    boolean isAlive(EdgeId edge);
 
-    /** Makes the next {@link #ask} ask Kafka again: a new owner must not rely on answers from before it loaded. */
-    void forgetMisses();
+    /** Makes the next {@link #checkExists} query Kafka again: a new owner must not rely on answers from before it loaded. */
+    void clearNegativeCache();
 }

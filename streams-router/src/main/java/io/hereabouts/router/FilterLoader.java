@@ -14,7 +14,7 @@ interface FilterLoader {
     /**
      * Reads the partition from its beginning to where it ends now.
      *
-     * @return the offset at which to go on
+     * @return the offset at which to continue
      */
     long read(int partition, RecordSink sink);
 

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes the index of each partition that comes to a router. Kafka Streams initialises the stores of a thread one after the
- * other, and routes nothing meanwhile. So partitions are read side by side from the moment that they are assigned, and a
+ * other, and routes nothing meanwhile. So partitions are read in parallel from the moment that they are assigned, and a
  * store only waits for its own and takes it over. Thread-safe.
  */
 final class FilterLoads implements AutoCloseable {
@@ -33,7 +33,7 @@ final class FilterLoads implements AutoCloseable {
      * Besides the stream threads. Few, because for a moment an index that is being read takes more than twice the heap that
      * it keeps.
      */
-    private static final int MOST_READERS = 4;
+    private static final int MAX_READERS = 4;
 
     private final FilterLoader loader;
     private final EdgeTopics edges;
@@ -82,7 +82,7 @@ final class FilterLoads implements AutoCloseable {
         Duration took = Duration.ofNanos(System.nanoTime() - begin);
         metrics.loaded(took);
         LOG.info(
-                "partition {}: {} pairs, owner {}, after {} ms",
+                "Loaded partition {}: {} pairs, owner {}, in {} ms",
                 partition,
                 read.index().pairs(),
                 own,
@@ -90,16 +90,16 @@ final class FilterLoads implements AutoCloseable {
         return new Loaded(read.index(), own);
     }
 
-    /** Does the same with records as a load, but keeps nothing; for {@link KafkaFilterLoader#rehearse}. */
-    static FilterLoader.RecordSink rehearsal() {
+    /** Does the same with records as a load, but keeps nothing; for {@link KafkaFilterLoader#warmUp}. */
+    static FilterLoader.RecordSink warmUpSink() {
         FilterIndex scratch = new FilterIndex(MAX_REMOVALS, 0);
         scratch.load();
-        return into(scratch, e -> LOG.debug("the load will say so: {}", e.getMessage()));
+        return into(scratch, e -> LOG.debug("Undecodable record during warm-up: {}", e.getMessage()));
     }
 
     private FutureTask<Read> reading(int partition) {
         return new FutureTask<>(() -> {
-            FilterIndex index = new FilterIndex(MAX_REMOVALS, TOPIC_CACHE_BYTES, edges::lives);
+            FilterIndex index = new FilterIndex(MAX_REMOVALS, TOPIC_CACHE_BYTES, edges::isAlive);
             index.load();
             long next = loader.read(partition, into(index, partition));
             index.loaded();
@@ -118,14 +118,14 @@ final class FilterLoads implements AutoCloseable {
             // Kafka Streams tells by its class whether to try again
             throw e.getCause() instanceof RuntimeException cause
                     ? cause
-                    : new StreamsException("filters cannot be loaded", e.getCause());
+                    : new StreamsException("Failed to load filters", e.getCause());
         }
     }
 
     private FilterLoader.RecordSink into(FilterIndex index, int partition) {
         return into(index, e -> {
             metrics.undecodableInLoad();
-            LOG.warn("partition {}: skipped a record while loading: {}", partition, e.getMessage());
+            LOG.warn("Skipping a record while loading partition {}: {}", partition, e.getMessage());
         });
     }
 
@@ -144,7 +144,7 @@ final class FilterLoads implements AutoCloseable {
 
     /** Has threads only while there is something to read. After {@link #close}, stream threads read by themselves. */
     private static ExecutorService readers() {
-        int threads = Math.min(MOST_READERS, Runtime.getRuntime().availableProcessors());
+        int threads = Math.min(MAX_READERS, Runtime.getRuntime().availableProcessors());
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads,
                 threads,

@@ -16,13 +16,13 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
 
 /**
- * Brings the live records of {@code filters} into the store, and tells an edge when its interest is active:
- * publications that come after that are matched. A deposed store goes on applying records, but reports nothing; if it
+ * Applies the live records of {@code filters} to the store, and notifies an edge when its interest is active:
+ * publications that come after that are matched. A fenced store keeps applying records, but reports nothing; if it
  * keeps its partition all the same, it is loaded again. One stream thread.
  */
 final class FilterProcessor implements Processor<byte[], byte[], byte[], Object> {
 
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
     private final int generation;
     private final EdgeTopics edges;
@@ -41,12 +41,12 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
     public void init(ProcessorContext<byte[], Object> toContext) {
         context = toContext;
         store = toContext.getStateStore(RouterTopology.STORE);
-        toContext.schedule(LOOK, PunctuationType.WALL_CLOCK_TIME, this::look);
+        toContext.schedule(CHECK_INTERVAL, PunctuationType.WALL_CLOCK_TIME, this::check);
     }
 
-    private void look(long now) {
+    private void check(long now) {
         store.measure();
-        if (store.hasOutlastedItsSuccessor(now)) {
+        if (store.isFencedByZombie(now)) {
             // makes Kafka Streams close the task and initialise it again
             throw new TaskCorruptedException(Set.of(context.taskId()));
         }
@@ -65,14 +65,15 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
             }
             if (Keys.isOwner(key)) {
                 if (record.value() != null) {
-                    store.sawOwner(Framing.decode(record.value(), Owner.class).getOwner(), source.offset());
+                    store.onOwnerRecord(
+                            Framing.decode(record.value(), Owner.class).getOwner(), source.offset());
                 }
                 return;
             }
             FilterRecords.ActiveInterest active =
                     FilterRecords.apply(store.index(), key, record.value(), record.headers());
-            if (active != null && !store.isDeposed()) {
-                sayApplied(active, source, record.timestamp());
+            if (active != null && !store.isFenced()) {
+                sendApplied(active, source, record.timestamp());
             }
         } catch (UndecodableException e) {
             metrics.deadLetter(DeadLetter.UNDECODABLE);
@@ -81,9 +82,9 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
         }
     }
 
-    private void sayApplied(FilterRecords.ActiveInterest active, RecordMetadata source, long timestamp) {
+    private void sendApplied(FilterRecords.ActiveInterest active, RecordMetadata source, long timestamp) {
         EdgeTopic topic = edges.of(active.interest().edge());
-        if (!topic.exists() && !edges.ask(topic)) {
+        if (!topic.exists() && !edges.checkExists(topic)) {
             metrics.edgeGone();
             return;
         }
@@ -94,7 +95,7 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
                 .setOffset(source.offset())
                 .build());
         byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(active.requestId()).array();
-        context.forward(new Record<>(key, new Outgoing(topic.name(), value), timestamp), RouterTopology.APPLIED);
+        context.forward(new Record<>(key, new AddressedValue(topic.name(), value), timestamp), RouterTopology.APPLIED);
         metrics.applied();
     }
 }

@@ -82,18 +82,18 @@ final class FilterRecords {
     }
 
     private static long epoch(Headers headers) throws UndecodableException {
-        return EpochVersionHeaders.epoch(headers).orElseThrow(() -> unstamped(EpochVersionHeaders.EPOCH));
+        return EpochVersionHeaders.epoch(headers).orElseThrow(() -> missingHeader(EpochVersionHeaders.EPOCH));
     }
 
     private static long version(Headers headers) throws UndecodableException {
-        return EpochVersionHeaders.version(headers).orElseThrow(() -> unstamped(EpochVersionHeaders.VERSION));
+        return EpochVersionHeaders.version(headers).orElseThrow(() -> missingHeader(EpochVersionHeaders.VERSION));
     }
 
     /**
      * For a tombstone that does not say how new it is. It is not applied, because it might remove what was written
      * after it.
      */
-    private static UndecodableException unstamped(String header) {
+    private static UndecodableException missingHeader(String header) {
         return new UndecodableException("tombstone without a header '" + header + "' of 8 bytes");
     }
 }

@@ -12,15 +12,15 @@ import org.slf4j.LoggerFactory;
  * record that it writes, so whatever any earlier owner reported as applied is in the index before the first
  * publication is routed, wherever the committed offsets stand.
  *
- * <p>An Owner record of another store after this one's own deposes this store: another task loads or has loaded the
+ * <p>An Owner record of another store after this one's own fences this store: another task loads or has loaded the
  * partition, perhaps without the records that follow, so this store must not report them as applied. One stream thread
  * at a time.
  */
 final class FilterStore implements StateStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(FilterStore.class);
-    /** Longer than a task takes to hear from its group that it was replaced. */
-    private static final long TOLD_MILLIS = 5_000;
+    /** Longer than the group takes to revoke the partition of a task that was replaced. */
+    private static final long REVOCATION_TIMEOUT_MILLIS = 5_000;
 
     private static final long UNKNOWN = -1;
     private static final FilterIndex EMPTY = new FilterIndex(1, 0);
@@ -39,10 +39,10 @@ final class FilterStore implements StateStore {
     private FilterIndex index = EMPTY;
     private int partition = -1;
     private long owner = -1;
-    private boolean deposed;
-    private long deposedSince = UNKNOWN;
+    private boolean fenced;
+    private long fencedSince = UNKNOWN;
     private boolean open;
-    private volatile Figures figures = Figures.NONE;
+    private volatile Stats stats = Stats.NONE;
 
     /**
      * How much the index holds.
@@ -50,8 +50,8 @@ final class FilterStore implements StateStore {
      * @param pairs (entity, neighborhood)
      * @param bytes about how much heap they and the interests take
      */
-    record Figures(long pairs, long interests, long bytes) {
-        static final Figures NONE = new Figures(0, 0, 0);
+    record Stats(long pairs, long interests, long bytes) {
+        static final Stats NONE = new Stats(0, 0, 0);
     }
 
     FilterStore(String name, FilterLoads loads, EdgeTopics edges, RouterMetrics metrics) {
@@ -72,18 +72,17 @@ final class FilterStore implements StateStore {
     }
 
     /** Whether another task has taken the partition since. */
-    boolean isDeposed() {
-        return deposed;
+    boolean isFenced() {
+        return fenced;
     }
 
-    /** Takes note of an Owner record that was read live. */
-    void sawOwner(String who, long offset) {
-        if (offset > owner && !who.equals(identity) && !deposed) {
-            deposed = true;
-            metrics.deposed();
+    /** Handles an Owner record that was read live. */
+    void onOwnerRecord(String who, long offset) {
+        if (offset > owner && !who.equals(identity) && !fenced) {
+            fenced = true;
+            metrics.fenced();
             LOG.warn(
-                    "partition {}: owner {} was replaced by {} ({}); it reports nothing as applied until it is loaded"
-                            + " again",
+                    "Partition {}: owner {} is fenced by owner {} ({}) and reports nothing as applied until it reloads",
                     partition,
                     owner,
                     offset,
@@ -92,16 +91,16 @@ final class FilterStore implements StateStore {
     }
 
     /**
-     * Whether the partition is still this store's though another announced itself long ago. Then that was one from before
-     * this store, which had stood still: this one has to load again, and so announce itself again, to be listened to.
+     * Whether this store still has the partition long after it was fenced. Then the other Owner record came from a zombie,
+     * and this store has to load again, which writes a newer Owner record.
      *
      * @param now in milliseconds, by the same clock each time
      */
-    boolean hasOutlastedItsSuccessor(long now) {
-        if (deposed && deposedSince == UNKNOWN) {
-            deposedSince = now;
+    boolean isFencedByZombie(long now) {
+        if (fenced && fencedSince == UNKNOWN) {
+            fencedSince = now;
         }
-        return deposed && now - deposedSince >= TOLD_MILLIS;
+        return fenced && now - fencedSince >= REVOCATION_TIMEOUT_MILLIS;
     }
 
     @Override
@@ -115,11 +114,11 @@ final class FilterStore implements StateStore {
         FilterLoads.Loaded loaded = loads.load(partition, identity);
         index = loaded.index();
         owner = loaded.owner();
-        deposed = false;
-        deposedSince = UNKNOWN;
+        fenced = false;
+        fencedSince = UNKNOWN;
         open = true;
         measure();
-        edges.forgetMisses();
+        edges.clearNegativeCache();
         metrics.opened(this);
         // This has to come last: a store that is registered and then fails is never initialised again, and runs empty.
         context.register(root, (key, value) -> {
@@ -127,21 +126,21 @@ final class FilterStore implements StateStore {
         });
     }
 
-    /** Takes the figures anew. */
+    /** Updates the stats. */
     void measure() {
-        figures = new Figures(index.pairs(), index.interests(), index.heapBytes());
+        stats = new Stats(index.pairs(), index.interests(), index.heapBytes());
     }
 
-    /** The figures as they were last taken. May be called from any thread. */
-    Figures figures() {
-        return figures;
+    /** The stats of the last update. May be called from any thread. */
+    Stats stats() {
+        return stats;
     }
 
     @Override
     public void close() {
         open = false;
         index = EMPTY;
-        figures = Figures.NONE;
+        stats = Stats.NONE;
         metrics.closed(this);
     }
 

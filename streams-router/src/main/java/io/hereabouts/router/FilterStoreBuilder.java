@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.streams.state.StoreBuilder;
 
-/** Builds the store of each task; there is neither cache nor changelog to choose. Thread-safe. */
+/** Builds the store of each task; there is neither cache nor changelog to decorate. Thread-safe. */
 final class FilterStoreBuilder implements StoreBuilder<FilterStore> {
 
     private final String name;

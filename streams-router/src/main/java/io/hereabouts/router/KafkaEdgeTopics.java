@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
 final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEdgeTopics.class);
-    /** A stream thread that waits no longer dies, and its partitions have to be loaded anew. */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
+    /** A stream thread that waits this long fails, and its partitions have to be reloaded. */
+    private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration MISS_HOLDS = Duration.ofSeconds(1);
+    private static final Duration NEGATIVE_CACHE_TTL = Duration.ofSeconds(1);
 
     private final TopicCatalogue catalogue;
     private final Admin admin;
@@ -55,24 +55,24 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
     }
 
     @Override
-    public boolean ask(EdgeTopic topic) {
+    public boolean checkExists(EdgeTopic topic) {
         long now = System.nanoTime();
         if (topic.exists()) {
             return true;
         }
-        if (topic.wasMissedSince(now - MISS_HOLDS.toNanos())) {
+        if (topic.wasMissedSince(now - NEGATIVE_CACHE_TTL.toNanos())) {
             return false;
         }
-        return note(topic, admin.describeTopics(List.of(topic.name())).topicNameValues());
+        return update(topic, admin.describeTopics(List.of(topic.name())).topicNameValues());
     }
 
     @Override
-    public boolean lives(EdgeId edge) {
+    public boolean isAlive(EdgeId edge) {
         return liveness.isAlive(edge);
     }
 
     @Override
-    public void forgetMisses() {
+    public void clearNegativeCache() {
         topics.values().forEach(EdgeTopic::forgetMiss);
     }
 
@@ -83,29 +83,29 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
 
     private void checkAll() {
         try {
-            List<EdgeTopic> asked = List.copyOf(topics.values());
-            Map<String, KafkaFuture<TopicDescription>> answers = admin.describeTopics(
-                            asked.stream().map(EdgeTopic::name).toList())
+            List<EdgeTopic> checked = List.copyOf(topics.values());
+            Map<String, KafkaFuture<TopicDescription>> results = admin.describeTopics(
+                            checked.stream().map(EdgeTopic::name).toList())
                     .topicNameValues();
             Map<String, String> unknown = new TreeMap<>();
-            for (EdgeTopic topic : asked) {
+            for (EdgeTopic topic : checked) {
                 try {
-                    note(topic, answers);
+                    update(topic, results);
                 } catch (TimeoutException e) {
                     unknown.put(topic.name(), String.valueOf(e.getCause()));
                 }
             }
             if (!unknown.isEmpty()) {
-                LOG.warn("Kafka did not say whether these topics exist: {}", unknown);
+                LOG.warn("Failed to describe these Kafka topics: {}", unknown);
             }
         } catch (RuntimeException e) {
-            LOG.warn("the Kafka topics of the edges could not be checked: {}", e.toString());
+            LOG.warn("Failed to check the Kafka topics of the edges: {}", e.toString());
         }
     }
 
-    private static boolean note(EdgeTopic topic, Map<String, KafkaFuture<TopicDescription>> answers) {
+    private static boolean update(EdgeTopic topic, Map<String, KafkaFuture<TopicDescription>> results) {
         try {
-            Objects.requireNonNull(answers.get(topic.name())).get(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            Objects.requireNonNull(results.get(topic.name())).get(DESCRIBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             topic.seen();
             return true;
         } catch (ExecutionException e) {
@@ -113,9 +113,9 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
                 topic.missing(System.nanoTime());
                 return false;
             }
-            throw new TimeoutException("Kafka did not say whether " + topic.name() + " exists", e.getCause());
+            throw new TimeoutException("Failed to describe Kafka topic " + topic.name(), e.getCause());
         } catch (java.util.concurrent.TimeoutException e) {
-            throw new TimeoutException("Kafka did not say in time whether " + topic.name() + " exists", e);
+            throw new TimeoutException("Timed out describing Kafka topic " + topic.name(), e);
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         }

@@ -39,11 +39,11 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaFilterLoader.class);
     private static final Duration ACK_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
-    private static final int REHEARSED_OFFSETS = 2_000;
+    private static final int WARM_UP_OFFSETS = 2_000;
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** Nobody polls an idle consumer, so it does not notice that its broker is gone: the next request would time out. */
-    private static final Duration FRESH = Duration.ofSeconds(5);
+    private static final Duration MAX_IDLE = Duration.ofSeconds(5);
 
     /** @param since as {@link System#nanoTime} */
     private record Idle(Consumer<byte[], byte[]> consumer, long since) {}
@@ -74,7 +74,7 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
 
     @Override
     public long takeOver(int partition, String owner, long from, RecordSink sink) {
-        long own = announce(partition, owner);
+        long own = writeOwnerRecord(partition, owner);
         TopicPartition taken = new TopicPartition(topic, partition);
         withConsumerOf(taken, consumer -> {
             consumer.seek(taken, from);
@@ -87,16 +87,16 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
      * Reads the beginning of a partition as a warm-up. The first load of a process takes seconds, mostly to load
      * classes, and the partitions that the process has been given are not routed meanwhile.
      */
-    void rehearse(RecordSink sink) {
+    void warmUp(RecordSink sink) {
         TopicPartition first = new TopicPartition(topic, 0);
         try {
-            readFirst(REHEARSED_OFFSETS, first, sink);
+            readFirst(WARM_UP_OFFSETS, first, sink);
         } catch (KafkaException e) {
-            LOG.info("{}: not read ahead of the first load: {}", first, e.toString());
+            LOG.info("Warm-up on {} failed: {}", first, e.toString());
         }
     }
 
-    private long announce(int partition, String owner) {
+    private long writeOwnerRecord(int partition, String owner) {
         byte[] value = Framing.encode(Owner.newBuilder().setOwner(owner).build());
         try {
             return owners.send(new ProducerRecord<>(topic, partition, Keys.owner(), value))
@@ -106,15 +106,15 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
             if (e.getCause() instanceof TimeoutException timeout) {
                 throw timeout;
             }
-            throw new StreamsException("no Owner record in " + topic + "-" + partition, e.getCause());
+            throw new StreamsException("Failed to write the Owner record to " + topic + "-" + partition, e.getCause());
         } catch (java.util.concurrent.TimeoutException e) {
-            throw new TimeoutException("no answer to an Owner record in " + topic + "-" + partition, e);
+            throw new TimeoutException("Timed out writing the Owner record to " + topic + "-" + partition, e);
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         }
     }
 
-    /** Reads so many offsets, or all that there are now; the offset at which to go on. */
+    /** Reads so many offsets, or all that there are now; the offset at which to continue. */
     private long readFirst(long offsets, TopicPartition partition, RecordSink sink) {
         return withConsumerOf(partition, consumer -> {
             consumer.seekToBeginning(List.of(partition));
@@ -124,14 +124,14 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
         });
     }
 
-    /** Reads from the consumer's position to {@code end} at least; the offset at which to go on. */
+    /** Reads from the consumer's position to {@code end} at least; the offset at which to continue. */
     private long readUntil(long end, Consumer<byte[], byte[]> consumer, TopicPartition partition, RecordSink sink) {
         long position = consumer.position(partition);
         long progressed = System.nanoTime();
         while (position < end) {
             metrics.toLoad(partition, end - position);
             if (closing) {
-                throw new TimeoutException("router closes while " + partition + " is loaded");
+                throw new TimeoutException("Load of " + partition + " aborted: the router is closing");
             }
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
                 sink.accept(record.key(), record.value(), record.headers());
@@ -141,7 +141,7 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
                 position = reached;
                 progressed = System.nanoTime();
             } else if (System.nanoTime() - progressed > STALL_TIMEOUT.toNanos()) {
-                throw new TimeoutException("load of " + partition + " stands at offset " + position + " of " + end
+                throw new TimeoutException("Load of " + partition + " has stalled at offset " + position + " of " + end
                         + " for " + STALL_TIMEOUT.toSeconds() + " s");
             }
         }
@@ -172,7 +172,7 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
 
     private Consumer<byte[], byte[]> borrow() {
         for (Idle next = idle.poll(); next != null; next = idle.poll()) {
-            if (System.nanoTime() - next.since() < FRESH.toNanos()) {
+            if (System.nanoTime() - next.since() < MAX_IDLE.toNanos()) {
                 return next.consumer();
             }
             discard(next.consumer());

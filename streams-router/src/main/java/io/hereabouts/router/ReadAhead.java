@@ -5,7 +5,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.common.TopicPartition;
 
-/** Tells {@link FilterLoads} which partitions come and go, before Kafka Streams hears of it. One stream thread. */
+/** Notifies {@link FilterLoads} of assignments and revocations before Kafka Streams. One stream thread. */
 final class ReadAhead implements ConsumerRebalanceListener {
 
     private final String topic;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends each publication once to every edge that it matches, and reads only its topic name for that. A publication that
  * matches nothing, and one in 1,024 of the others, is checked for being in the partition that its entity belongs to.
- * What an edge hands on goes only to another edge of the same group. One stream thread.
+ * A rerouted publication goes only to another edge of the same group. One stream thread.
  */
 final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> {
 
@@ -68,7 +68,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
             return;
         }
         if (RerouteHeader.isIn(publication.headers())) {
-            handOn(publication, source);
+            reroute(publication, source);
             return;
         }
         store.index().lookup(entity, framed, (int) (topic >>> 32), (int) topic, matches);
@@ -91,10 +91,10 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
      * Sends a publication that an edge could not deliver to a member of a group to another edge of that group, and
      * nowhere else.
      */
-    private void handOn(Record<byte[], byte[]> publication, RecordMetadata source) {
+    private void reroute(Record<byte[], byte[]> publication, RecordMetadata source) {
         try {
-            RerouteHeader handed = RerouteHeader.of(publication.headers()).orElseThrow();
-            store.index().lookupForReroute(publication.key(), handed.origin(), handed.hops(), matches);
+            RerouteHeader header = RerouteHeader.of(publication.headers()).orElseThrow();
+            store.index().lookupForReroute(publication.key(), header.origin(), header.hops(), matches);
         } catch (UndecodableException e) {
             deadLetter(publication, source, DeadLetter.UNDECODABLE, e.getMessage());
             return;
@@ -103,7 +103,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
             metrics.groupGone();
             return;
         }
-        metrics.handedOn();
+        metrics.rerouted();
         // only this header, because others could be of any size
         deliver(
                 0,
@@ -127,7 +127,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
     private void deliver(
             int index, Record<byte[], byte[]> publication, RecordMetadata source, @Nullable Headers headers) {
         EdgeTopic topic = topic(index);
-        if (!topic.exists() && !edges.ask(topic)) {
+        if (!topic.exists() && !edges.checkExists(topic)) {
             metrics.edgeGone();
             return;
         }
@@ -145,7 +145,8 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
             return;
         }
         context.forward(
-                new Record<>(publication.key(), new Outgoing(topic.name(), value), publication.timestamp(), headers),
+                new Record<>(
+                        publication.key(), new AddressedValue(topic.name(), value), publication.timestamp(), headers),
                 RouterTopology.DELIVERIES);
         metrics.delivery();
     }

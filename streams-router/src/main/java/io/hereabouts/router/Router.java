@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running router. Routers with the same application id share the partitions. Each partition has one owner at a time;
- * a router that is told too late that it is not the owner any more does no harm (see the decision record on Owner
+ * a router that learns too late that it is no longer the owner (a zombie) does no harm (see the decision record on Owner
  * records). Thread-safe.
  */
 public final class Router implements PerGeneration.Part {
@@ -34,34 +34,34 @@ public final class Router implements PerGeneration.Part {
     private final KafkaFilterLoader kafkaLoader;
     private final KafkaEdgeTopics edges;
     private final FilterLoads loads;
-    private final HeldPublications publications;
-    private final GroupProblems group;
+    private final PausingClientSupplier publications;
+    private final GroupHealth group;
     private final KafkaStreams streams;
     private final RouterMetrics metrics;
     private final Supplier<Number> lag;
-    private final ThreadDeaths deaths;
+    private final ThreadRestartPolicy restarts;
     private final LongAdder lost = new LongAdder();
     private final List<String> problems = new CopyOnWriteArrayList<>();
     private final Object stateChanged = new Object();
 
-    /** Wraps the loader that is used; tests switch the load off here. */
+    /** Wraps the loader that is used; tests inject faults here. */
     @FunctionalInterface
-    interface LoaderChoice {
-        FilterLoader choose(FilterLoader kafka);
+    interface LoaderDecorator {
+        FilterLoader decorate(FilterLoader kafka);
     }
 
-    private Router(RouterConfig config, RouterMetrics metrics, LoaderChoice choice, boolean held) {
+    private Router(RouterConfig config, RouterMetrics metrics, LoaderDecorator decorator, boolean paused) {
         this.kafkaLoader = new KafkaFilterLoader(config, metrics);
         this.edges = new KafkaEdgeTopics(config);
-        this.loads = new FilterLoads(choice.choose(kafkaLoader), edges, metrics);
-        this.publications = new HeldPublications(config.topics().publications(), held, this::onLoss, loads);
-        this.group = new GroupProblems(config);
+        this.loads = new FilterLoads(decorator.decorate(kafkaLoader), edges, metrics);
+        this.publications = new PausingClientSupplier(config.topics().publications(), paused, this::onLoss, loads);
+        this.group = new GroupHealth(config);
         this.streams = new KafkaStreams(
                 RouterTopology.build(config, loads, edges, metrics), StreamsSettings.of(config), publications);
         this.metrics = metrics;
-        this.deaths = new ThreadDeaths(config.threads());
+        this.restarts = new ThreadRestartPolicy(config.threads());
         this.lag = () -> ConsumerLag.of(streams.metrics(), config.topics().publications());
-        metrics.routes(lag);
+        metrics.registerLag(lag);
         streams.setUncaughtExceptionHandler(cause -> onThreadDeath(cause, metrics));
         streams.setStateListener((now, before) -> {
             LOG.info("router {} → {}", before, now);
@@ -81,39 +81,39 @@ public final class Router implements PerGeneration.Part {
         return launch(config, registry, kafka -> kafka);
     }
 
-    static Router launch(RouterConfig config, MeterRegistry registry, LoaderChoice choice) {
-        return launch(config, new RouterMetrics(registry), choice, /* held= */ false);
+    static Router launch(RouterConfig config, MeterRegistry registry, LoaderDecorator decorator) {
+        return launch(config, new RouterMetrics(registry), decorator, /* paused= */ false);
     }
 
     /**
-     * Starts a router that may hold back publications.
+     * Starts a router that may start with publications paused.
      *
-     * @param held whether it reads only the filters, and publications wait in Kafka until {@link #release}
+     * @param paused whether it reads only the filters, and publications wait in Kafka until {@link #resume}
      */
-    static Router launch(RouterConfig config, RouterMetrics metrics, boolean held) {
-        return launch(config, metrics, kafka -> kafka, held);
+    static Router launch(RouterConfig config, RouterMetrics metrics, boolean paused) {
+        return launch(config, metrics, kafka -> kafka, paused);
     }
 
-    static Router launch(RouterConfig config, RouterMetrics metrics, LoaderChoice choice, boolean held) {
+    static Router launch(RouterConfig config, RouterMetrics metrics, LoaderDecorator decorator, boolean paused) {
         try (TopicAdmin topics = new TopicAdmin(config.kafka(), config.topics());
                 Admin admin = Admin.create(config.kafka().base("hereabouts-router-start"))) {
             requireTopics(config, topics);
-            new GroupStart(admin, config).prepare();
+            new GroupOffsetInitializer(admin, config).prepare();
         } catch (ExecutionException e) {
             throw new IllegalStateException("router: Kafka refused at start: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("router: interrupted at start", e);
         }
-        Router router = new Router(config, metrics, choice, held);
-        router.kafkaLoader.rehearse(FilterLoads.rehearsal());
+        Router router = new Router(config, metrics, decorator, paused);
+        router.kafkaLoader.warmUp(FilterLoads.warmUpSink());
         router.streams.start();
         return router;
     }
 
     /** Lets publications be routed from now on. */
-    void release() {
-        publications.release();
+    void resume() {
+        publications.resumePublications();
     }
 
     private static void requireTopics(RouterConfig config, TopicAdmin admin)
@@ -183,7 +183,7 @@ public final class Router implements PerGeneration.Part {
             reasons.add(lost + " publications were deleted before they were routed");
         }
         reasons.addAll(edges.health().notReady());
-        reasons.addAll(group.now());
+        reasons.addAll(group.problems());
         return reasons;
     }
 
@@ -195,16 +195,14 @@ public final class Router implements PerGeneration.Part {
     private StreamThreadExceptionResponse onThreadDeath(Throwable cause, RouterMetrics metrics) {
         metrics.threadDied();
         boolean replace;
-        synchronized (deaths) {
-            replace = deaths.shouldReplace(cause, System.nanoTime());
+        synchronized (restarts) {
+            replace = restarts.shouldReplace(cause, System.nanoTime());
         }
         if (replace) {
-            LOG.error("a stream thread died and is replaced", cause);
+            LOG.error("A stream thread died and is replaced", cause);
             return StreamThreadExceptionResponse.REPLACE_THREAD;
         }
-        LOG.error(
-                "a stream thread died again, or for good: the router stops; restart it after seeing to the cause",
-                cause);
+        LOG.error("A stream thread died repeatedly or fatally; the router stops. Fix the cause and restart it", cause);
         problems.add("stopped: " + cause);
         return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
     }
@@ -218,7 +216,7 @@ public final class Router implements PerGeneration.Part {
         if (!ended) {
             LOG.warn("router threads did not end within {}", CLOSE_TIMEOUT);
         }
-        metrics.routesNoMore(lag);
+        metrics.unregisterLag(lag);
         loads.close();
         group.close();
         edges.close();

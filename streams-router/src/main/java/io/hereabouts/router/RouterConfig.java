@@ -17,8 +17,8 @@ import java.util.Optional;
  * @param applicationId begins the name of the Kafka consumer group; routers with the same one share the partitions
  * @param threads stream threads, 1 to 256
  * @param guarantee what happens to publications in flight when a router dies
- * @param commitInterval how often offsets are committed; what is repeated after a kill, at most
- * @param sessionTimeout how long Kafka waits for a silent router before others take its partitions; at least 300 ms
+ * @param commitInterval how often offsets are committed; bounds the duplicates after a crash
+ * @param sessionTimeout how long Kafka waits for the heartbeat of a router before others take its partitions; at least 300 ms
  * @param transactionTimeout only with {@link Guarantee#EXACTLY_ONCE}: how long a killed router's transaction holds back
  *     what was written after it; longer than the commit interval
  * @param linger how long deliveries wait for others to share a request with
@@ -43,14 +43,14 @@ public record RouterConfig(
 
     /** What happens to publications in flight when a router dies. */
     public enum Guarantee {
-        /** The next owner routes them again; edges drop what they have seen. */
+        /** The next owner routes them again; edges deduplicate. */
         AT_LEAST_ONCE,
         /** Deliveries and offsets become visible together, at commit. */
         EXACTLY_ONCE
     }
 
     private static final Duration MIN_SESSION = Duration.ofMillis(300);
-    private static final Duration MIN_SILENCE = Duration.ofSeconds(1);
+    private static final Duration MIN_EDGE_TIMEOUT = Duration.ofSeconds(1);
 
     public RouterConfig {
         List<String> wrong = new ArrayList<>();
@@ -76,8 +76,8 @@ public record RouterConfig(
                 wrong);
         requirePositive("edgeCheckInterval", edgeCheckInterval, wrong);
         require(
-                edgeTimeout.compareTo(MIN_SILENCE) >= 0,
-                "router.edge-timeout is " + edgeTimeout + ", expected at least " + MIN_SILENCE,
+                edgeTimeout.compareTo(MIN_EDGE_TIMEOUT) >= 0,
+                "router.edge-timeout is " + edgeTimeout + ", expected at least " + MIN_EDGE_TIMEOUT,
                 wrong);
         if (!wrong.isEmpty()) {
             throw new IllegalArgumentException(String.join("\n", wrong));

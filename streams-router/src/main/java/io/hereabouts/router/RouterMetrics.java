@@ -1,5 +1,6 @@
 package io.hereabouts.router;
 
+import io.hereabouts.schemas.mqtt.DropReason;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -24,10 +25,10 @@ final class RouterMetrics {
     private final LongAdder deliveries = new LongAdder();
     private final LongAdder unmatched = new LongAdder();
     private final Counter applied;
-    private final Counter deposed;
+    private final Counter fenced;
     private final Counter edgeGone;
     private final Counter tooLarge;
-    private final Counter handedOn;
+    private final Counter rerouted;
     private final Counter groupGone;
     private final Counter retention;
     private final Timer loads;
@@ -43,39 +44,39 @@ final class RouterMetrics {
         counter("hereabouts.router.deliveries", deliveries);
         counter("hereabouts.router.unmatched", unmatched);
         this.applied = registry.counter("hereabouts.router.applied");
-        this.deposed = registry.counter("hereabouts.router.deposed");
-        this.edgeGone = dropped("edge_gone");
-        this.tooLarge = dropped("delivery_too_large");
-        this.handedOn = registry.counter("hereabouts.router.handed.on");
-        this.groupGone = dropped("group_gone");
-        this.retention = dropped("retention");
+        this.fenced = registry.counter("hereabouts.router.fenced");
+        this.edgeGone = dropped(DropReason.EDGE_GONE);
+        this.tooLarge = dropped(DropReason.DELIVERY_TOO_LARGE);
+        this.rerouted = registry.counter("hereabouts.router.rerouted");
+        this.groupGone = dropped(DropReason.GROUP_GONE);
+        this.retention = dropped(DropReason.RETENTION);
         this.loads = registry.timer("hereabouts.router.load");
         gauge(
                 "hereabouts.router.load.remaining",
                 () -> toLoad.values().stream().mapToLong(Long::longValue).sum());
         gauge("hereabouts.router.lag", this::lag);
         Gauge.builder("hereabouts.router.partitions", open, Set::size).register(registry);
-        sum("hereabouts.router.pairs", FilterStore.Figures::pairs);
-        sum("hereabouts.router.interests", FilterStore.Figures::interests);
-        sum("hereabouts.router.index.bytes", FilterStore.Figures::bytes);
+        sum("hereabouts.router.pairs", FilterStore.Stats::pairs);
+        sum("hereabouts.router.interests", FilterStore.Stats::interests);
+        sum("hereabouts.router.index.bytes", FilterStore.Stats::bytes);
     }
 
     /** Adds a router of this process, which says how many publications it is behind. */
-    void routes(Supplier<Number> lag) {
+    void registerLag(Supplier<Number> lag) {
         lags.add(lag);
     }
 
     /** Says whether publications go to a generation that is not routed yet; {@link #lag} does not see them. */
-    void switches(BooleanSupplier switching) {
+    void registerSwitching(BooleanSupplier switching) {
         gauge("hereabouts.router.switching", () -> switching.getAsBoolean() ? 1 : 0);
     }
 
-    void routesNoMore(Supplier<Number> lag) {
+    void unregisterLag(Supplier<Number> lag) {
         lags.remove(lag);
     }
 
     /**
-     * How many publications the routers are behind. One that holds publications back does not know how many there are,
+     * How many publications the routers are behind. One that has paused publications does not know how many there are,
      * and is left out.
      */
     private double lag() {
@@ -90,10 +91,10 @@ final class RouterMetrics {
         Gauge.builder(name, value).register(registry);
     }
 
-    private void sum(String name, ToLongFunction<FilterStore.Figures> figure) {
+    private void sum(String name, ToLongFunction<FilterStore.Stats> figure) {
         gauge(
                 name,
-                () -> open.stream().map(FilterStore::figures).mapToLong(figure).sum());
+                () -> open.stream().map(FilterStore::stats).mapToLong(figure).sum());
     }
 
     void publication() {
@@ -112,8 +113,8 @@ final class RouterMetrics {
         applied.increment();
     }
 
-    void deposed() {
-        deposed.increment();
+    void fenced() {
+        fenced.increment();
     }
 
     void edgeGone() {
@@ -124,12 +125,12 @@ final class RouterMetrics {
         tooLarge.increment();
     }
 
-    /** A publication that an edge handed on goes to another edge. */
-    void handedOn() {
-        handedOn.increment();
+    /** A rerouted publication goes to another edge. */
+    void rerouted() {
+        rerouted.increment();
     }
 
-    /** A publication that an edge handed on has no other edge to go to. */
+    /** A rerouted publication has no other edge to go to. */
     void groupGone() {
         groupGone.increment();
     }
@@ -173,8 +174,8 @@ final class RouterMetrics {
         open.remove(store);
     }
 
-    private Counter dropped(String reason) {
-        return registry.counter("hereabouts.router.dropped", "reason", reason);
+    private Counter dropped(DropReason reason) {
+        return registry.counter("hereabouts.router.dropped", "reason", reason.tag());
     }
 
     private void counter(String name, LongAdder adder) {

@@ -42,8 +42,8 @@ final class RouterTopology {
                 .addSource(AutoOffsetReset.none(), PUBLICATIONS, NEVER_NEGATIVE, in, in, topics.publications())
                 .addProcessor(ROUTE, () -> new RouteProcessor(topics.generation(), edges, metrics), PUBLICATIONS)
                 .addStateStore(store, UPDATE, ROUTE)
-                .addSink(APPLIED, (key, value, at) -> value.topic(), out, Outgoing.serializer(), UPDATE)
-                .addSink(DELIVERIES, (key, value, at) -> value.topic(), out, Outgoing.serializer(), ROUTE)
+                .addSink(APPLIED, (key, value, at) -> value.topic(), out, AddressedValue.serializer(), UPDATE)
+                .addSink(DELIVERIES, (key, value, at) -> value.topic(), out, AddressedValue.serializer(), ROUTE)
                 .addSink(DEAD_LETTERS, topics.deadLetters(), out, out, UPDATE, ROUTE);
     }
 }

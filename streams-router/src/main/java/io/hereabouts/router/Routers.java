@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * The routers of one process: one, and a second one while a next generation of Kafka topics is being prepared. The
- * second one holds back publications until all those of the generation before are routed. Thread-safe.
+ * second one pauses publications until all those of the generation before are routed. Thread-safe.
  */
 public final class Routers implements AutoCloseable, HealthCheck {
 
@@ -38,15 +38,15 @@ public final class Routers implements AutoCloseable, HealthCheck {
 
                     @Override
                     public void becomeCurrent(Router router) {
-                        router.release();
+                        router.resume();
                     }
                 });
-        metrics.switches(() -> routers.generations().switching());
+        metrics.registerSwitching(() -> routers.generations().switching());
         return new Routers(routers);
     }
 
     /**
-     * Waits until the current generation is routed; anew for the next one, if a growth ends meanwhile.
+     * Waits until the current generation is routed; again for the next one, if a partition expansion ends meanwhile.
      *
      * @throws TimeoutException if that takes longer
      * @throws IllegalStateException if it stopped instead

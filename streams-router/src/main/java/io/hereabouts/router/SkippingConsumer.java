@@ -18,14 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes on at the oldest publication that there is when Kafka has deleted the next one, and counts what was lost. A reset
- * policy of Kafka Streams would count nothing. It would also leave the group's offset, by which edges tell what has been
- * routed, where it was until something is published. One stream thread.
+ * Resets to the oldest publication when Kafka has deleted the next one, and counts what was lost. A reset
+ * policy of Kafka Streams would count nothing. It would also leave the group's offset, the edges' routing watermark, where it was until something is published. One stream thread.
  */
 class SkippingConsumer extends KafkaConsumer<byte[], byte[]> {
 
     private static final Logger LOG = LoggerFactory.getLogger(SkippingConsumer.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final String publications;
     private final LongConsumer lost;
@@ -65,10 +64,10 @@ class SkippingConsumer extends KafkaConsumer<byte[], byte[]> {
     private ConsumerRecords<byte[], byte[]> skip(Map<TopicPartition, Long> positions) {
         Map<TopicPartition, OffsetAndMetadata> oldest = new HashMap<>();
         try {
-            beginningOffsets(positions.keySet(), PATIENCE)
+            beginningOffsets(positions.keySet(), TIMEOUT)
                     .forEach((partition, offset) -> oldest.put(partition, new OffsetAndMetadata(offset)));
             // Kafka Streams would not, in a partition of which its task has processed nothing yet
-            commitSync(oldest, PATIENCE);
+            commitSync(oldest, TIMEOUT);
         } catch (RebalanceInProgressException | CommitFailedException | TimeoutException e) {
             LOG.debug("the next poll will find the same gap: {}", e.toString());
             return ConsumerRecords.empty();
@@ -77,7 +76,7 @@ class SkippingConsumer extends KafkaConsumer<byte[], byte[]> {
             long from = positions.getOrDefault(partition, to.offset());
             long deleted = Math.max(0, to.offset() - from);
             LOG.error(
-                    "{}: offset {} is gone: {} publications were deleted before they were routed; it goes on at {}",
+                    "{}: offset {} is gone: {} publications were deleted before they were routed; continuing at {}",
                     partition,
                     from,
                     deleted,

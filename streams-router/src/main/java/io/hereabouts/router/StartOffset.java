@@ -3,7 +3,7 @@ package io.hereabouts.router;
 import java.util.OptionalLong;
 
 /**
- * Where the group has to begin in one partition, decided before the router joins it: Kafka must never choose by itself,
+ * Where the group has to begin in one partition, decided before the router joins it: Kafka must never decorate by itself,
  * for it would silently skip what waits. A rule without state.
  *
  * @param move the offset to commit before the start; empty if what is committed can stay
@@ -29,7 +29,7 @@ record StartOffset(OptionalLong move, long lost) {
             return new StartOffset(OptionalLong.of(begin), begin - at);
         }
         if (at > end) {
-            // the Kafka topic was made anew: all that is in it is new
+            // the Kafka topic was recreated: all that is in it is new
             return new StartOffset(OptionalLong.of(begin), 0);
         }
         return STAY;

@@ -33,7 +33,7 @@ public final class StreamsSettings {
         // The order between filters and publications does not matter, so a task never waits for the other input.
         s.put(StreamsConfig.MAX_TASK_IDLE_MS_CONFIG, StreamsConfig.MAX_TASK_IDLE_MS_DISABLED);
 
-        // The store has no changelog: the default assignor would deal its tasks anew, and each move is a load.
+        // The store has no changelog: the default assignor would reassign its tasks, and each move is a load.
         // A standby would become active without the load.
         s.put(StreamsConfig.TASK_ASSIGNOR_CLASS_CONFIG, StickyTaskAssignor.class.getName());
         s.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, 0);
@@ -53,8 +53,7 @@ public final class StreamsSettings {
         consumer(s, ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, (int) Math.max(100, Math.min(500, session / 4)));
         consumer(s, ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 2_000);
         // A consumer hands over all that it has fetched of one partition before the next: after a take-over, or beside
-        // a
-        // partition that is behind, the last one waits for so many bytes of each other one.
+        // a lagging partition, the last one waits for so many bytes of each other one.
         consumer(s, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 256 << 10);
         consumer(s, ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
         config.instanceId().ifPresent(id -> consumer(s, ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, id));

@@ -35,32 +35,32 @@ class CompactionIT {
             RouterConfig config = RouterConfig.builder(kafka, topics)
                     .commitInterval(Duration.ofMillis(100))
                     .build();
-            try (Trial trial = new Trial(kafka, topics, seed)) {
+            try (RandomWorkload workload = new RandomWorkload(kafka, topics, seed)) {
                 compactEagerly(kafka, topics);
                 AtomicLong skipped = new AtomicLong();
                 for (int start = 0; start < STARTS; start++) {
                     try (Router router = Router.launch(
                             config, new SimpleMeterRegistry(), loader -> new CountingLoader(loader, skipped))) {
                         router.awaitRunning(START);
-                        trial.publishSome();
+                        workload.publishSome();
                         for (int i = 0; i < 6; i++) {
-                            trial.addNeighborhood();
-                            trial.replaceNeighborhood();
-                            trial.removeNeighborhood();
-                            trial.publishSome();
+                            workload.addNeighborhood();
+                            workload.replaceNeighborhood();
+                            workload.removeNeighborhood();
+                            workload.publishSome();
                         }
-                        trial.settle();
+                        workload.awaitRouted();
                     }
-                    trial.publishSome();
+                    workload.publishSome();
                 }
                 try (Router router = Router.launch(config, new SimpleMeterRegistry())) {
                     router.awaitRunning(START);
-                    trial.settle();
+                    workload.awaitRouted();
                 }
                 System.out.println("CompactionIT: loads " + STARTS * topics.partitions() + ", records compacted away"
-                        + " before or during a load " + skipped + ", " + trial.figures());
-                assertThat(trial.missed()).isEmpty();
-                trial.assertNothingOutsideFilters();
+                        + " before or during a load " + skipped + ", " + workload.stats());
+                assertThat(workload.missed()).isEmpty();
+                workload.assertNothingOutsideFilters();
                 assertThat(skipped.get()).as("compaction took place").isPositive();
             }
         }

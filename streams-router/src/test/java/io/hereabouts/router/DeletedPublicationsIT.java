@@ -88,8 +88,8 @@ class DeletedPublicationsIT {
         delete(5);
         try (Router router = Router.launch(config(), meters)) {
             router.awaitRunning(SOON);
-            edge.await("what is left", SOON, () -> edge.book().received().size() == 3);
-            assertThat(edge.book().received()).containsOnlyKeys("before", CAR + 3, CAR + 4);
+            edge.await("what is left", SOON, () -> edge.log().received().size() == 3);
+            assertThat(edge.log().received()).containsOnlyKeys("before", CAR + 3, CAR + 4);
             assertThat(lost()).isEqualTo(3);
             assertThat(router.dead()).isEmpty();
             assertThat(router.notReady()).singleElement().asString().contains("3 publications");
@@ -97,39 +97,38 @@ class DeletedPublicationsIT {
     }
 
     @Test
-    void shouldGoOnWhoeverHasThePartitionAndCountOnce() throws Exception {
+    void shouldContinueWhoeverHasThePartitionAndCountOnce() throws Exception {
         routeOne();
         RouterMetrics metrics = new RouterMetrics(meters);
-        try (Router behind = Router.launch(config(), metrics, /* held= */ true)) {
+        try (Router behind = Router.launch(config(), metrics, /* paused= */ true)) {
             behind.awaitRunning(SOON);
             publish(CAR, 5);
             publish(OTHER, 1);
             delete(ALL);
-            try (Router joining = Router.launch(config(), metrics, /* held= */ false)) {
-                behind.release();
-                edge.await("the other partition", SOON, () -> edge.book()
-                        .received()
-                        .containsKey(OTHER + 0));
+            try (Router joining = Router.launch(config(), metrics, /* paused= */ false)) {
+                behind.resume();
+                edge.await(
+                        "the other partition", SOON, () -> edge.log().received().containsKey(OTHER + 0));
                 await().atMost(SOON).until(group::hasRoutedAll);
                 assertThat(joining.dead()).isEmpty();
             }
             publisher.publishNow(CAR, "a", "after");
-            edge.await("what comes after", SOON, () -> edge.book().received().containsKey("after"));
+            edge.await("what comes after", SOON, () -> edge.log().received().containsKey("after"));
             assertThat(behind.dead()).isEmpty();
         }
-        assertThat(edge.book().received()).containsOnlyKeys("before", OTHER + 0, "after");
+        assertThat(edge.log().received()).containsOnlyKeys("before", OTHER + 0, "after");
         assertThat(lost()).isEqualTo(5);
         assertThat(meters.find("hereabouts.router.threads.died").counter()).isNull();
     }
 
-    /** The only thread stands still in the load of one partition, when it has routed some of the other. */
+    /** The only thread stalls in the load of one partition, when it has routed some of the other. */
     @ParameterizedTest
     @EnumSource
-    void shouldDeliverOrCountEachPublicationWhenItStoodStill(Guarantee guarantee) throws Exception {
+    void shouldDeliverOrCountEachPublicationWhenItStalled(Guarantee guarantee) throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch still = new CountDownLatch(1);
         CountDownLatch deleted = new CountDownLatch(1);
-        Router.LoaderChoice late = TroubledLoader.by((partition, takeOver, sink) -> {
+        Router.LoaderDecorator late = FaultyLoader.by((partition, takeOver, sink) -> {
             if (partition == 1) {
                 if (begun.getCount() > 0) {
                     throw new TimeoutException("Kafka does not answer yet");
@@ -141,7 +140,7 @@ class DeletedPublicationsIT {
         });
         try (Router router = Router.launch(config(guarantee), meters, late)) {
             publisher.publishNow(CAR, "a", "before");
-            edge.await("before", SOON, () -> edge.book().received().containsKey("before"));
+            edge.await("before", SOON, () -> edge.log().received().containsKey("before"));
             begun.countDown();
             awaitNow(still);
             publish(CAR, 5);
@@ -149,11 +148,11 @@ class DeletedPublicationsIT {
             delete(ALL);
             deleted.countDown();
 
-            edge.await("the other partition", SOON, () -> edge.book().received().containsKey(OTHER + 0));
+            edge.await("the other partition", SOON, () -> edge.log().received().containsKey(OTHER + 0));
             await().atMost(SOON).until(group::hasRoutedAll);
             edge.catchUp();
             // the consumer may have fetched some before they were deleted
-            assertThat(lost()).isPositive().isEqualTo(7 - edge.book().received().size());
+            assertThat(lost()).isPositive().isEqualTo(7 - edge.log().received().size());
             assertThat(router.dead()).isEmpty();
         }
     }
@@ -163,7 +162,7 @@ class DeletedPublicationsIT {
         publisher.publishNow(CAR, "a", "before");
         try (Router router = Router.launch(config(), new SimpleMeterRegistry())) {
             router.awaitRunning(SOON);
-            edge.await("before", SOON, () -> edge.book().received().containsKey("before"));
+            edge.await("before", SOON, () -> edge.log().received().containsKey("before"));
         }
     }
 

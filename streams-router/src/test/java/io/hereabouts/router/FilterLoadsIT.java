@@ -42,13 +42,13 @@ class FilterLoadsIT {
 
     @Test
     void shouldReadAllPartitionsOnceWhileTheFirstIsTakenOver() throws Exception {
-        Router.LoaderChoice slow = TroubledLoader.by((partition, takeOver, sink) -> {
+        Router.LoaderDecorator slow = FaultyLoader.by((partition, takeOver, sink) -> {
             await().atMost(SOON).until(() -> read.size() >= 3);
             return takeOver.applyAsLong(sink);
         });
 
         try (Router router = Router.launch(
-                config("all.", 3), metrics, loader -> slow.choose(new Watched(loader)), /* held= */ false)) {
+                config("all.", 3), metrics, loader -> slow.decorate(new Watched(loader)), /* paused= */ false)) {
             router.awaitRunning(SOON);
         }
 
@@ -76,7 +76,7 @@ class FilterLoadsIT {
 
     /** What was read long ago may hold what has been removed since, and its tombstone too. */
     @Test
-    void shouldReadAnewWhenThePartitionWasElsewhereMeanwhile() throws Exception {
+    void shouldReadAgainWhenThePartitionWasElsewhereMeanwhile() throws Exception {
         RouterConfig config = config("gone.", 1);
         try (KafkaFilterLoader loader = new KafkaFilterLoader(config, metrics);
                 KafkaEdgeTopics edges = new KafkaEdgeTopics(config);

@@ -41,13 +41,13 @@ class FirstStartIT {
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "first.", 4, (short) 1, Duration.ofHours(1));
         try (TestEdge edge = prepare(topics, NEIGHBORHOODS)) {
             Router router = Router.launch(RouterConfig.defaults(kafka, topics), new SimpleMeterRegistry());
-            edge.await("all applied", LONG, () -> edge.book().appliedCount() == NEIGHBORHOODS);
-            edge.await("all routed", LONG, () -> edge.book().received().size() == PUBLICATIONS);
+            edge.await("all applied", LONG, () -> edge.log().appliedCount() == NEIGHBORHOODS);
+            edge.await("all routed", LONG, () -> edge.log().received().size() == PUBLICATIONS);
             router.close();
             System.out.println("FirstStartIT: filter records " + 2 * NEIGHBORHOODS + ", publications waiting "
                     + PUBLICATIONS + ", missed 0");
             for (int i = 0; i < PUBLICATIONS; i++) {
-                assertThat(edge.book().received("p" + i).handles())
+                assertThat(edge.log().received("p" + i).handles())
                         .containsExactly(neighborhood(i).handle());
             }
         }
@@ -61,12 +61,12 @@ class FirstStartIT {
 
     @Test
     void shouldMissAllOfThatWithoutTheLoad() throws Exception {
-        int received = receivedFromTheEndOfFilters("endcontrol.", LoadSwitchedOff::new);
+        int received = receivedFromTheEndOfFilters("endcontrol.", DisabledLoader::new);
         System.out.println("FirstStartIT control, load switched off: missed " + (PUBLICATIONS - received));
         assertThat(received).isZero();
     }
 
-    private static int receivedFromTheEndOfFilters(String prefix, Router.LoaderChoice loader) throws Exception {
+    private static int receivedFromTheEndOfFilters(String prefix, Router.LoaderDecorator loader) throws Exception {
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + prefix, 4, (short) 1, Duration.ofHours(1));
         RouterConfig config = RouterConfig.builder(kafka, topics)
                 .commitInterval(Duration.ofMillis(100))
@@ -79,7 +79,7 @@ class FirstStartIT {
                 Awaitility.await().atMost(LONG).until(group::hasRoutedAll);
             }
             edge.catchUp();
-            return edge.book().received().size();
+            return edge.log().received().size();
         }
     }
 

@@ -39,21 +39,21 @@ class OwnerSimulationTest {
         long fresh = new Random().nextLong();
         System.out.println("OwnerSimulationTest: random seed " + fresh);
         int stale = 0;
-        int deposed = 0;
+        int fenced = 0;
         int published = 0;
         for (long seed : seeds(fresh)) {
             try (Simulation simulation = new Simulation(seed, true)) {
                 simulation.run();
                 assertThat(simulation.missed()).as("seed %d", seed).isEmpty();
                 stale += simulation.edge.staleDeliveries() + simulation.edge.staleApplied();
-                deposed += simulation.deposed();
+                fenced += simulation.fenced();
                 published += simulation.must.size();
             }
         }
         System.out.println("OwnerSimulationTest: publications " + published + ", stale records dropped " + stale
-                + ", routers deposed " + deposed + ", missed 0");
+                + ", routers fenced " + fenced + ", missed 0");
         assertThat(stale).as("the draw makes stale owners speak").isPositive();
-        assertThat(deposed).as("the draw lets stale owners find out").isPositive();
+        assertThat(fenced).as("the draw lets stale owners find out").isPositive();
     }
 
     @Test
@@ -91,7 +91,7 @@ class OwnerSimulationTest {
                 s.exhaust(s::readFilter, stale);
                 s.exhaust(task -> s.edgeReads(), stale);
                 assertThat(s.missed()).hasSize(rule ? 0 : 1);
-                assertThat(s.deposed()).isEqualTo(1);
+                assertThat(s.fenced()).isEqualTo(1);
             }
         }
     }
@@ -136,7 +136,7 @@ class OwnerSimulationTest {
         private final List<Task> tasks = new ArrayList<>();
         private final Map<NeighborhoodId, Long> asked = new HashMap<>();
         private final Map<String, Set<Long>> must = new HashMap<>();
-        private final EdgeBook edge;
+        private final EdgeDeliveries edge;
         private int edgeRead;
         private int committedPublications;
         private long version;
@@ -147,7 +147,7 @@ class OwnerSimulationTest {
             random = new Random(seed);
             staleReads = random.nextDouble();
             staleRoutes = random.nextDouble();
-            edge = new EdgeBook(edgeDropsLowerOwners);
+            edge = new EdgeDeliveries(edgeDropsLowerOwners);
         }
 
         void run() {
@@ -276,7 +276,7 @@ class OwnerSimulationTest {
         List<String> missed() {
             List<String> missed = new ArrayList<>();
             must.forEach((payload, handles) -> {
-                EdgeBook.Received received = edge.received().get(payload);
+                EdgeDeliveries.Received received = edge.received().get(payload);
                 if (!handles.isEmpty()
                         && (received == null || !received.handles().containsAll(handles))) {
                     missed.add(payload + " must " + handles + " received " + received);
@@ -285,9 +285,9 @@ class OwnerSimulationTest {
             return missed;
         }
 
-        int deposed() {
+        int fenced() {
             return (int) tasks.stream()
-                    .mapToDouble(t -> t.router.count("hereabouts.router.deposed"))
+                    .mapToDouble(t -> t.router.count("hereabouts.router.fenced"))
                     .sum();
         }
 

@@ -86,15 +86,15 @@ class RouterIT {
             publisher.publishNow("car-9", "speed/now", "no entity");
             publisher.publishNow("car-5", "speed", "the parent of #");
 
-            e2.await("all for the plain edge", SOON, () -> e2.book().received().size() == 5);
-            e1.await("three for the other", SOON, () -> e1.book().received().size() == 3);
-            assertThat(e1.book().received("one neighborhood").handles()).containsExactly(CENTRE.handle());
-            assertThat(e1.book().received("two neighborhoods").handles())
+            e2.await("all for the plain edge", SOON, () -> e2.log().received().size() == 5);
+            e1.await("three for the other", SOON, () -> e1.log().received().size() == 3);
+            assertThat(e1.log().received("one neighborhood").handles()).containsExactly(CENTRE.handle());
+            assertThat(e1.log().received("two neighborhoods").handles())
                     .containsExactlyInAnyOrder(CENTRE.handle(), SOUTH.handle());
-            assertThat(e1.book().received())
+            assertThat(e1.log().received())
                     .containsOnlyKeys("one neighborhood", "two neighborhoods", "the parent of #");
-            assertThat(e2.book().received("no entity").handles()).containsExactly(0L);
-            assertThat(e1.book().repeats() + e2.book().repeats()).isZero();
+            assertThat(e2.log().received("no entity").handles()).containsExactly(0L);
+            assertThat(e1.log().duplicates() + e2.log().duplicates()).isZero();
         }
     }
 
@@ -114,7 +114,7 @@ class RouterIT {
             e1.awaitApplied(resolver.interest(CENTRE, "#", "e1"), SOON);
             publisher.publishNow("car-1", "a", "one");
             publisher.publishNow("car-2", "a", "two");
-            e1.await("two deliveries", SOON, () -> e1.book().received().size() == 2);
+            e1.await("two deliveries", SOON, () -> e1.log().received().size() == 2);
         }
     }
 
@@ -140,9 +140,9 @@ class RouterIT {
             e1.awaitApplied(last, SOON);
             publisher.publishNow("hot", "a", "in all");
             publisher.publishNow("other-1", "a", "in one");
-            e1.await("both", SOON, () -> e1.book().received().size() == 2);
-            assertThat(e1.book().received("in all").handles()).hasSize(neighborhoods);
-            assertThat(e1.book().received("in one").handles())
+            e1.await("both", SOON, () -> e1.log().received().size() == 2);
+            assertThat(e1.log().received("in all").handles()).hasSize(neighborhoods);
+            assertThat(e1.log().received("in one").handles())
                     .containsExactly(NeighborhoodId.ofCanonical("n1").handle());
 
             // and every second publication is about it
@@ -150,22 +150,22 @@ class RouterIT {
             for (int n = 0; n < more; n++) {
                 var unused = publisher.publish(n % 2 == 0 ? "hot" : "other-" + n, "a", String.valueOf(n));
             }
-            e1.await("all of them", SOON, () -> e1.book().received().size() == 2 + more);
-            List<String> ofHot = e1.book().received().values().stream()
+            e1.await("all of them", SOON, () -> e1.log().received().size() == 2 + more);
+            List<String> ofHot = e1.log().received().values().stream()
                     .filter(received -> received.entity().equals("hot"))
-                    .map(EdgeBook.Received::payload)
+                    .map(EdgeDeliveries.Received::payload)
                     .skip(1)
                     .toList();
             assertThat(ofHot)
                     .isEqualTo(IntStream.range(0, more / 2)
                             .mapToObj(n -> String.valueOf(2 * n))
                             .toList());
-            assertThat(e1.book().repeats()).isZero();
+            assertThat(e1.log().duplicates()).isZero();
         }
     }
 
     @Test
-    void shouldPutAsideWhatItCannotRouteAndGoOn() throws Exception {
+    void shouldDeadLetterWhatItCannotRouteAndContinue() throws Exception {
         TopicCatalogue topics = topics("dead.");
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         byte[] good = TestPublisher.publication("a", "misplaced");
@@ -184,8 +184,8 @@ class RouterIT {
             publisher.raw(1, utf8(car), new byte[KafkaConnection.MAX_FILTER_RECORD_BYTES + 65_400]);
             RecordMetadata wrong = publisher.raw(2, utf8(car), good);
             publisher.publishNow(car, "a", "goes on");
-            e1.await("what is right", SOON, () -> e1.book().received().containsKey("goes on"));
-            assertThat(e1.book().received()).containsOnlyKeys("goes on");
+            e1.await("what is right", SOON, () -> e1.log().received().containsKey("goes on"));
+            assertThat(e1.log().received()).containsOnlyKeys("goes on");
 
             Map<String, ConsumerRecord<byte[], byte[]>> dead = deadLetters(topics, 6);
             assertThat(dead).containsKeys("filters-1", "publications-1", "publications-2");
@@ -216,7 +216,7 @@ class RouterIT {
             resolver.interest(CENTRE, "#", "late");
             e1.awaitApplied(resolver.interest(CENTRE, "#", "e1"), SOON);
             publisher.publishNow("car-1", "a", "for one edge");
-            e1.await("a delivery", SOON, () -> e1.book().received().size() == 1);
+            e1.await("a delivery", SOON, () -> e1.log().received().size() == 1);
             assertThat(meters.get("hereabouts.router.dropped")
                             .tag("reason", "edge_gone")
                             .counter()
@@ -227,10 +227,10 @@ class RouterIT {
                 late.await("applied after a repeated request", SOON, () -> {
                     resolver.interestLater(CENTRE, "#", "late");
                     late.poll(Duration.ofMillis(200));
-                    return late.book().appliedCount() > 0;
+                    return late.log().appliedCount() > 0;
                 });
                 publisher.publishNow("car-1", "a", "for both");
-                late.await("a delivery", SOON, () -> late.book().received().containsKey("for both"));
+                late.await("a delivery", SOON, () -> late.log().received().containsKey("for both"));
             }
         }
     }
@@ -286,7 +286,7 @@ class RouterIT {
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContainingAll(
                         "added.publications has 8 partitions, expected 3",
-                        "make it anew",
+                        "recreate it",
                         "hereabouts topics expand --partitions 8");
     }
 
@@ -300,7 +300,7 @@ class RouterIT {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         AtomicInteger loads = new AtomicInteger();
         AtomicLong remaining = new AtomicLong();
-        Router.LoaderChoice troubled = TroubledLoader.by((partition, takeOver, sink) -> {
+        Router.LoaderDecorator troubled = FaultyLoader.by((partition, takeOver, sink) -> {
             int load = loads.incrementAndGet();
             if (load == 2) {
                 throw new StreamsException("the second load fails");
@@ -331,7 +331,7 @@ class RouterIT {
                     .sessionTimeout(SOON.multipliedBy(4))
                     .build();
             try (Router router = Router.launch(config, meters, troubled)) {
-                e1.await("all", SOON, () -> e1.book().received().size() == cars.size());
+                e1.await("all", SOON, () -> e1.log().received().size() == cars.size());
                 assertThat(loads.get()).isGreaterThanOrEqualTo(6);
                 assertThat(meters.get("hereabouts.router.threads.died")
                                 .counter()
@@ -350,7 +350,7 @@ class RouterIT {
     @Test
     void shouldStopAndNotBeReadyWhenThreadsDieAgainAndAgain() throws Exception {
         TopicCatalogue topics = topics("stops.");
-        Router.LoaderChoice broken = TroubledLoader.by((partition, takeOver, sink) -> {
+        Router.LoaderDecorator broken = FaultyLoader.by((partition, takeOver, sink) -> {
             throw new StreamsException("never loads");
         });
         RouterConfig config = RouterConfig.builder(kafka, topics)

@@ -42,21 +42,21 @@ class RouterKillIT {
 
     @Test
     void shouldMissNothingThatWasReportedAsApplied() throws Exception {
-        try (Trial trial = run("kill.", KILLS, true, Guarantee.AT_LEAST_ONCE)) {
-            System.out.println("RouterKillIT: kills " + KILLS + ", " + trial.figures());
-            assertThat(trial.missed()).isEmpty();
-            trial.assertNothingOutsideFilters();
+        try (RandomWorkload workload = run("kill.", KILLS, true, Guarantee.AT_LEAST_ONCE)) {
+            System.out.println("RouterKillIT: kills " + KILLS + ", " + workload.stats());
+            assertThat(workload.missed()).isEmpty();
+            workload.assertNothingOutsideFilters();
         }
     }
 
     @Test
     @Tag("chaos")
     void shouldMissNothingUnderExactlyOnce() throws Exception {
-        try (Trial trial = run("exactly.", CONTROL_KILLS, true, Guarantee.EXACTLY_ONCE)) {
-            System.out.println("RouterKillIT exactly_once_v2: kills " + CONTROL_KILLS + ", " + trial.figures());
-            assertThat(trial.missed()).isEmpty();
-            trial.assertNothingOutsideFilters();
-            assertThat(trial.edge().book().repeats()).isZero();
+        try (RandomWorkload workload = run("exactly.", CONTROL_KILLS, true, Guarantee.EXACTLY_ONCE)) {
+            System.out.println("RouterKillIT exactly_once_v2: kills " + CONTROL_KILLS + ", " + workload.stats());
+            assertThat(workload.missed()).isEmpty();
+            workload.assertNothingOutsideFilters();
+            assertThat(workload.edge().log().duplicates()).isZero();
         }
     }
 
@@ -66,50 +66,51 @@ class RouterKillIT {
         int missed = 0;
         // about one kill in two misses something, so three of them may all be lucky
         for (int attempt = 1; attempt <= CONTROL_ATTEMPTS && missed == 0; attempt++) {
-            try (Trial trial = run("control" + attempt + ".", CONTROL_KILLS, false, Guarantee.AT_LEAST_ONCE)) {
+            try (RandomWorkload workload =
+                    run("control" + attempt + ".", CONTROL_KILLS, false, Guarantee.AT_LEAST_ONCE)) {
                 System.out.println(
-                        "RouterKillIT control, load switched off: kills " + CONTROL_KILLS + ", " + trial.figures());
-                missed = trial.missed().size();
+                        "RouterKillIT control, load switched off: kills " + CONTROL_KILLS + ", " + workload.stats());
+                missed = workload.missed().size();
             }
         }
         assertThat(missed).isPositive();
     }
 
-    private static Trial run(String prefix, int kills, boolean loads, Guarantee guarantee) throws Exception {
+    private static RandomWorkload run(String prefix, int kills, boolean loads, Guarantee guarantee) throws Exception {
         long seed = Long.getLong("hereabouts.router.seed", new Random().nextLong());
         System.out.println("RouterKillIT: random seed " + seed);
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + prefix, 4, (short) 1, Duration.ofHours(1));
-        Trial trial = new Trial(kafka, topics, seed);
+        RandomWorkload workload = new RandomWorkload(kafka, topics, seed);
         ChildProcess router = RouterMain.prepare(kafka, topics, loads, guarantee);
         ChildProcess next = RouterMain.prepare(kafka, topics, loads, guarantee);
         try {
             router.sendLine();
             for (int kill = 0; kill < kills; kill++) {
                 if (kill % 3 == 1) {
-                    trial.replaceNeighborhood();
+                    workload.replaceNeighborhood();
                 }
                 if (kill % 3 == 2) {
-                    trial.removeNeighborhood();
+                    workload.removeNeighborhood();
                 }
-                trial.addNeighborhood();
-                trial.publishSome();
-                trial.pause(400);
+                workload.addNeighborhood();
+                workload.publishSome();
+                workload.pause(400);
                 router.kill();
-                trial.routerWasKilled();
-                trial.publishSome();
+                workload.routerWasKilled();
+                workload.publishSome();
                 router = next;
                 router.sendLine();
                 next = RouterMain.prepare(kafka, topics, loads, guarantee);
                 if (loads && kill % CHECK_EVERY == CHECK_EVERY - 1) {
-                    trial.settle();
-                    System.out.println("RouterKillIT: kills " + (kill + 1) + ", " + trial.figures());
-                    assertThat(trial.missed()).isEmpty();
+                    workload.awaitRouted();
+                    System.out.println("RouterKillIT: kills " + (kill + 1) + ", " + workload.stats());
+                    assertThat(workload.missed()).isEmpty();
                 }
             }
             router.awaitReady();
-            trial.publishSome();
-            trial.settle();
-            return trial;
+            workload.publishSome();
+            workload.awaitRouted();
+            return workload;
         } catch (ConditionTimeoutException e) {
             router.dumpThreads();
             throw e;

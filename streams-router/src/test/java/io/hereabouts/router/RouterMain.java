@@ -42,7 +42,7 @@ final class RouterMain {
             return;
         }
         Router router =
-                Router.launch(config, new SimpleMeterRegistry(), kafka -> loads ? kafka : new LoadSwitchedOff(kafka));
+                Router.launch(config, new SimpleMeterRegistry(), kafka -> loads ? kafka : new DisabledLoader(kafka));
         router.awaitRunning(Duration.ofMinutes(1));
         ParentProcess.reportReady(Map.of());
         ParentProcess.awaitStop();

@@ -11,12 +11,12 @@ class RouterMetricsTest {
     private final RouterMetrics metrics = new RouterMetrics(registry);
 
     @Test
-    void shouldKnowTheLagWhileAnotherRouterOfTheProcessHoldsPublicationsBack() {
-        metrics.routes(() -> Double.NaN);
+    void shouldKnowTheLagWhileAnotherRouterOfTheProcessPausesPublications() {
+        metrics.registerLag(() -> Double.NaN);
         assertThat(lag()).as("before the first fetch").isNaN();
-        metrics.routes(() -> 7.0);
+        metrics.registerLag(() -> 7.0);
         assertThat(lag()).isEqualTo(7);
-        metrics.routes(() -> 5.0);
+        metrics.registerLag(() -> 5.0);
         assertThat(lag()).isEqualTo(12);
     }
 

@@ -52,28 +52,28 @@ class RouterTakeoverIT {
     void shouldMissNothingWhilePartitionsMoveBetweenTwoRouters() throws Exception {
         long seed = newSeed();
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "two.", 6, (short) 1, Duration.ofHours(1));
-        try (Trial trial = new Trial(kafka, topics, seed)) {
+        try (RandomWorkload workload = new RandomWorkload(kafka, topics, seed)) {
             Router first = launch(topics);
             first.awaitRunning(START);
-            changeAndPublish(trial, 3);
+            changeAndPublish(workload, 3);
             Router second = launch(topics);
-            changeAndPublish(trial, 10);
+            changeAndPublish(workload, 10);
             second.awaitRunning(START);
-            changeAndPublish(trial, 3);
+            changeAndPublish(workload, 3);
             first.close();
-            changeAndPublish(trial, 6);
+            changeAndPublish(workload, 6);
             try (ChildProcess third = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE)) {
                 third.sendLine();
                 third.awaitReady();
-                changeAndPublish(trial, 6);
+                changeAndPublish(workload, 6);
                 third.kill();
-                changeAndPublish(trial, 6);
+                changeAndPublish(workload, 6);
             }
-            trial.settle();
+            workload.awaitRouted();
             second.close();
-            System.out.println("RouterTakeoverIT, two routers: " + trial.figures());
-            assertThat(trial.missed()).isEmpty();
-            trial.assertNothingOutsideFilters();
+            System.out.println("RouterTakeoverIT, two routers: " + workload.stats());
+            assertThat(workload.missed()).isEmpty();
+            workload.assertNothingOutsideFilters();
         }
     }
 
@@ -82,7 +82,7 @@ class RouterTakeoverIT {
     void shouldMissNothingWhenAStalledOwnerWakes() throws Exception {
         long seed = newSeed();
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "stall.", 4, (short) 1, Duration.ofHours(1));
-        try (Trial trial = new Trial(kafka, topics, seed);
+        try (RandomWorkload workload = new RandomWorkload(kafka, topics, seed);
                 ChildProcess a = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE);
                 ChildProcess b = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE)) {
             a.sendLine();
@@ -91,23 +91,23 @@ class RouterTakeoverIT {
             b.awaitReady();
             for (int stall = 0; stall < STALLS; stall++) {
                 ChildProcess stalled = stall % 2 == 0 ? a : b;
-                changeAndPublish(trial, 2);
+                changeAndPublish(workload, 2);
                 stalled.pause();
                 // Kafka acknowledges these; the stalled one may already hold some in its buffers
-                trial.publishSome();
+                workload.publishSome();
                 // returns once the other router has taken over and applied, whatever partitions that needs
-                changeAndPublish(trial, 3);
+                changeAndPublish(workload, 3);
                 stalled.resume();
-                changeAndPublish(trial, 4);
+                changeAndPublish(workload, 4);
             }
-            trial.settle();
-            System.out.println("RouterTakeoverIT, stalled owners: stalls " + STALLS + ", " + trial.figures());
-            assertThat(trial.missed()).isEmpty();
-            trial.assertNothingOutsideFilters();
+            workload.awaitRouted();
+            System.out.println("RouterTakeoverIT, stalled owners: stalls " + STALLS + ", " + workload.stats());
+            assertThat(workload.missed()).isEmpty();
+            workload.assertNothingOutsideFilters();
         }
     }
 
-    /** As one does that was given a partition, stood still before it announced itself, and was replaced meanwhile. */
+    /** As one does that was given a partition, stalled before it announced itself, and was replaced meanwhile. */
     @Test
     void shouldReportWhatIsAppliedAgainAfterAFormerOwnerAnnouncedItself() throws Exception {
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "late.", 1, (short) 1, Duration.ofHours(1));
@@ -131,23 +131,23 @@ class RouterTakeoverIT {
             await().atMost(START).until(() -> {
                 Map<Integer, Long> asked = resolver.interest(centre, "b", "e1");
                 edge.poll(Duration.ofMillis(500));
-                return edge.book().hasApplied(asked);
+                return edge.log().hasApplied(asked);
             });
             publisher.publishNow("car", "b", "after");
-            edge.await("after", START, () -> edge.book().received().containsKey("after"));
+            edge.await("after", START, () -> edge.log().received().containsKey("after"));
             assertThat(router.dead()).isEmpty();
         }
     }
 
-    /** As when partitions grow, and the growth ends before all of them are loaded. */
+    /** As in a partition expansion, and the expansion ends before all of them are loaded. */
     @Test
-    void shouldLeavePublicationsUntilItIsReleasedAndThenUntilTheirPartitionIsLoaded() throws Exception {
-        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "held.", 3, (short) 1, Duration.ofHours(1));
+    void shouldLeavePublicationsUntilItIsResumedAndThenUntilTheirPartitionIsLoaded() throws Exception {
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "paused.", 3, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         }
         AtomicBoolean released = new AtomicBoolean();
-        Router.LoaderChoice late = TroubledLoader.by((partition, takeOver, sink) -> {
+        Router.LoaderDecorator late = FaultyLoader.by((partition, takeOver, sink) -> {
             if (partition > 0 && !released.get()) {
                 throw new TimeoutException("Kafka does not answer yet");
             }
@@ -166,33 +166,33 @@ class RouterTakeoverIT {
                 publisher.publishNow(car, "a", car);
             }
             RouterConfig config = RouterConfig.defaults(kafka, topics);
-            try (Router router = Router.launch(config, new RouterMetrics(meters), late, /* held= */ true)) {
+            try (Router router = Router.launch(config, new RouterMetrics(meters), late, /* paused= */ true)) {
                 for (String filter : List.of("a", "#")) {
                     long offset = Objects.requireNonNull(
                             resolver.interest(centre, filter, "e1").get(0));
                     edge.awaitApplied(Map.of(0, offset), START);
                 }
-                assertThat(edge.book().received()).isEmpty();
+                assertThat(edge.log().received()).isEmpty();
 
                 released.set(true);
-                router.release();
-                edge.await("all", START, () -> edge.book().received().size() == cars.size());
+                router.resume();
+                edge.await("all", START, () -> edge.log().received().size() == cars.size());
                 assertThat(meters.find("hereabouts.router.threads.died").counter())
                         .isNull();
             }
         }
     }
 
-    private static void changeAndPublish(Trial trial, int times) throws Exception {
+    private static void changeAndPublish(RandomWorkload workload, int times) throws Exception {
         for (int i = 0; i < times; i++) {
             if (i % 3 == 1) {
-                trial.replaceNeighborhood();
+                workload.replaceNeighborhood();
             }
             if (i % 3 == 2) {
-                trial.removeNeighborhood();
+                workload.removeNeighborhood();
             }
-            trial.addNeighborhood();
-            trial.publishSome();
+            workload.addNeighborhood();
+            workload.publishSome();
         }
     }
 

@@ -44,7 +44,7 @@ class RouterTopologyTest {
         router.publish("car-1", "fuel", "other topic");
         router.publish("car-2", "speed/now", "other entity");
 
-        EdgeBook e1 = router.readEdge("e1");
+        EdgeDeliveries e1 = router.readEdge("e1");
         assertThat(e1.received()).containsOnlyKeys("match");
         assertThat(e1.received("match").handles()).containsExactly(CENTRE.handle());
         assertThat(router.count("hereabouts.router.publications")).isEqualTo(3);
@@ -65,10 +65,10 @@ class RouterTopologyTest {
 
         router.publish("car-1", "speed/now", "both");
 
-        EdgeBook e1 = router.readEdge("e1");
+        EdgeDeliveries e1 = router.readEdge("e1");
         assertThat(e1.received("both").handles())
                 .containsExactlyInAnyOrder(CENTRE.handle(), SOUTH.handle(), NeighborhoodId.EVERYWHERE.handle());
-        assertThat(e1.repeats()).isZero();
+        assertThat(e1.duplicates()).isZero();
         assertThat(router.readEdge("e2").received("both").handles()).containsExactly(SOUTH.handle());
         assertThat(router.count("hereabouts.router.deliveries")).isEqualTo(2);
     }
@@ -145,8 +145,8 @@ class RouterTopologyTest {
         }
         long g = SteppedRouter.interestOf(CENTRE, "$share/g/#", "e1").group().handle();
         long h = SteppedRouter.interestOf(CENTRE, "$share/h/#", "e1").group().handle();
-        EdgeBook e1 = router.readEdge("e1");
-        EdgeBook e2 = router.readEdge("e2");
+        EdgeDeliveries e1 = router.readEdge("e1");
+        EdgeDeliveries e2 = router.readEdge("e2");
         assertThat(e1.received()).containsOnlyKeys(cars);
         assertThat(e2.received()).containsOnlyKeys(cars);
         int toE1 = 0;
@@ -161,9 +161,9 @@ class RouterTopologyTest {
     }
 
     @Test
-    void shouldSendNothingOfAGroupToAnEdgeThatIsSilent() {
+    void shouldSendNothingOfAGroupToAnEdgeThatTimedOut() {
         router.start();
-        router.edgeIsSilent("e1");
+        router.expireEdge("e1");
         router.slice(CENTRE, 1, "car-1", "car-2", "car-3", "car-4", "car-5", "car-6");
         router.interest(CENTRE, "$share/g/#", "e1", 1);
         router.interest(CENTRE, "$share/g/#", "e2", 1);
@@ -175,16 +175,16 @@ class RouterTopologyTest {
     }
 
     @Test
-    void shouldHandOnToTheGroupAndNobodyElse() throws Exception {
+    void shouldRerouteToTheGroupAndNobodyElse() throws Exception {
         router.start();
         router.slice(CENTRE, 1, "car-1");
         router.interest(CENTRE, "#", "e1", 1);
         router.interest(CENTRE, "$share/g/#", "e1", 1);
         router.interest(CENTRE, "$share/g/#", "e2", 1);
         router.interest(CENTRE, "$share/h/#", "e2", 1);
-        Interest tried = SteppedRouter.interestOf(CENTRE, "$share/g/#", "e2");
+        Interest origin = SteppedRouter.interestOf(CENTRE, "$share/g/#", "e2");
         Headers headers = new RecordHeaders()
-                .add(RerouteHeader.HEADER, new RerouteHeader(tried, 1).bytes())
+                .add(RerouteHeader.HEADER, new RerouteHeader(origin, 1).bytes())
                 .add("own", new byte[1]);
         byte[] car = "car-1".getBytes(StandardCharsets.UTF_8);
         router.publication(car, TestPublisher.publication("speed", "again"), headers, 0);
@@ -196,9 +196,9 @@ class RouterTopologyTest {
         assertThat(RerouteHeader.hopsIn(sent.get(0).headers())).isEqualTo(1);
         assertThat(sent.get(0).headers()).hasSize(1);
         assertThat(Framing.decode(sent.get(0).value(), Delivery.class).getHandles())
-                .containsExactly(tried.group().handle());
+                .containsExactly(origin.group().handle());
         assertThat(router.sent("e2")).noneMatch(record -> RerouteHeader.isIn(record.headers()));
-        assertThat(router.count("hereabouts.router.handed.on")).isEqualTo(1);
+        assertThat(router.count("hereabouts.router.rerouted")).isEqualTo(1);
 
         router.removeInterest(CENTRE, "$share/g/#", "e1", 2);
         router.removeInterest(CENTRE, "$share/g/#", "e2", 2);
@@ -225,7 +225,7 @@ class RouterTopologyTest {
     }
 
     @Test
-    void shouldCountADeliveryThatKafkaWouldNotTakeAndGoOn() {
+    void shouldCountADeliveryThatKafkaWouldNotTakeAndContinue() {
         router.start();
         router.slice(CENTRE, 1, "car-1");
         router.interest(CENTRE, "#", "e1", 1);
@@ -246,7 +246,7 @@ class RouterTopologyTest {
     }
 
     @Test
-    void shouldPutAsideWhatCannotBeDecodedAndGoOn() {
+    void shouldDeadLetterWhatCannotBeDecodedAndContinue() {
         router.start();
         router.slice(CENTRE, 1, "car-1");
         router.interest(CENTRE, "#", "e1", 1);
@@ -284,7 +284,7 @@ class RouterTopologyTest {
     }
 
     @Test
-    void shouldPutAsideWhatIsInAPartitionItsEntityDoesNotBelongTo() {
+    void shouldDeadLetterWhatIsInAPartitionItsEntityDoesNotBelongTo() {
         router.partitions(8);
         router.start();
         router.interest(NeighborhoodId.EVERYWHERE, "#", "e1", 1);
@@ -339,13 +339,13 @@ class RouterTopologyTest {
         router.interest(CENTRE, "b", "e1", 4);
 
         assertThat(router.readEdge("e1").appliedCount()).isEqualTo(2);
-        assertThat(router.count("hereabouts.router.deposed")).isEqualTo(1);
+        assertThat(router.count("hereabouts.router.fenced")).isEqualTo(1);
         router.publish("car-1", "c", "still routed, the edge decides");
         assertThat(router.readEdge("e1").received()).hasSize(1);
     }
 
     @Test
-    void shouldNotBeDeposedByAnOwnerBeforeItself() {
+    void shouldNotBeFencedByAnOwnerBeforeItself() {
         router.ownerIsAt(1);
         router.startAt(0);
         router.owner("the one before");

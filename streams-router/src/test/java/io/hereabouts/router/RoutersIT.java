@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +32,7 @@ class RoutersIT {
             Generations.only(topics.generation()).preparing(2).switched();
 
     @Test
-    void shouldShowThatPublicationsWaitUntilAGrowthIsFinished() throws Exception {
+    void shouldShowThatPublicationsWaitUntilAnExpansionIsFinished() throws Exception {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         try (Started started = new Started()) {
             KafkaConnection kafka = withBothGenerations();
@@ -48,11 +49,11 @@ class RoutersIT {
     }
 
     @Test
-    void shouldGoOnWithTheNextGenerationWhenAGrowthEndsWhileItStarts() throws Exception {
+    void shouldContinueWithTheNextGenerationWhenAnExpansionEndsWhileItStarts() throws Exception {
         CompletableFuture<Void> loads = new CompletableFuture<>();
         CompletableFuture<Void> mayLoad = new CompletableFuture<>();
         // while a member is stuck, nobody gets into the group of the first generation
-        Router.LoaderChoice stuck = TroubledLoader.by((partition, takeOver, sink) -> {
+        Router.LoaderDecorator stuck = FaultyLoader.by((partition, takeOver, sink) -> {
             loads.complete(null);
             mayLoad.join();
             return takeOver.applyAsLong(sink);
@@ -73,6 +74,35 @@ class RoutersIT {
             GenerationsTopic.write(kafka, topics, switched.completed());
 
             assertThat(notReady.get()).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldReportEachFollowerThatCannotReadOrHasDied() throws Exception {
+        try (Started started = new Started()) {
+            KafkaConnection kafka = withBothGenerations();
+            Routers routers =
+                    started.add(Routers.launch(RouterConfig.defaults(kafka, topics), new SimpleMeterRegistry()));
+            routers.awaitRunning(SOON);
+
+            started.add(Admin.create(kafka.base("test")))
+                    .deleteTopics(List.of(topics.edges(), topics.generations()))
+                    .all()
+                    .get();
+
+            await().atMost(SOON).untilAsserted(() -> assertThat(routers.notReady())
+                    .anyMatch(reason -> reason.contains("cannot read Kafka topic " + topics.edges()))
+                    .anyMatch(reason -> reason.contains("cannot read Kafka topic " + topics.generations())));
+            assertThat(routers.dead()).isEmpty();
+
+            for (String follower : List.of("hereabouts-router-edge-liveness", "hereabouts-router-generations")) {
+                Thread.getAllStackTraces().keySet().stream()
+                        .filter(thread -> thread.getName().equals(follower))
+                        .forEach(Thread::interrupt);
+
+                await().atMost(SOON)
+                        .until(() -> routers.dead().orElse("").startsWith("Thread " + follower + " has died"));
+            }
         }
     }
 

@@ -25,7 +25,7 @@ class StartOffsetTest {
     }
 
     @Test
-    void shouldBeginAnewInATopicThatWasMadeAnew() {
+    void shouldBeginAgainInATopicThatWasRecreated() {
         assertThat(StartOffset.decide(OptionalLong.of(21), 0, 20)).isEqualTo(new StartOffset(OptionalLong.of(0), 0));
     }
 }

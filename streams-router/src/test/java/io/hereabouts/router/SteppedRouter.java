@@ -47,8 +47,8 @@ final class SteppedRouter implements AutoCloseable {
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final List<Loaded> toLoad = new ArrayList<>();
     private final Set<String> gone = new HashSet<>();
-    private final Set<String> silent = new HashSet<>();
-    private final Map<String, EdgeBook> books = new HashMap<>();
+    private final Set<String> expired = new HashSet<>();
+    private final Map<String, EdgeDeliveries> logs = new HashMap<>();
     private final Map<EdgeId, EdgeTopic> edgeTopics = new HashMap<>();
     private TopicCatalogue topics = TopicCatalogue.withPartitions(1);
     private long ownerOffset;
@@ -74,8 +74,8 @@ final class SteppedRouter implements AutoCloseable {
         gone.add(edge);
     }
 
-    void edgeIsSilent(String edge) {
-        silent.add(edge);
+    void expireEdge(String edge) {
+        expired.add(edge);
     }
 
     /** Loads, and reads its own Owner record as the first of the partition. */
@@ -169,11 +169,11 @@ final class SteppedRouter implements AutoCloseable {
         return read(topics.deliveries(EdgeId.of(edge)));
     }
 
-    /** The edge's book, up to now. */
-    EdgeBook readEdge(String edge) {
-        EdgeBook book = books.computeIfAbsent(edge, e -> new EdgeBook());
-        sent(edge).forEach(record -> book.take(record.key(), record.value()));
-        return book;
+    /** The edge's deliveries, up to now. */
+    EdgeDeliveries readEdge(String edge) {
+        EdgeDeliveries log = logs.computeIfAbsent(edge, e -> new EdgeDeliveries());
+        sent(edge).forEach(record -> log.take(record.key(), record.value()));
+        return log;
     }
 
     List<TestRecord<byte[], byte[]>> deadLetters() {
@@ -241,7 +241,7 @@ final class SteppedRouter implements AutoCloseable {
         }
 
         @Override
-        public boolean ask(EdgeTopic topic) {
+        public boolean checkExists(EdgeTopic topic) {
             boolean exists = gone.stream().noneMatch(e -> topic.name().endsWith("." + e));
             if (exists) {
                 topic.seen();
@@ -250,11 +250,11 @@ final class SteppedRouter implements AutoCloseable {
         }
 
         @Override
-        public boolean lives(EdgeId edge) {
-            return !silent.contains(edge.value());
+        public boolean isAlive(EdgeId edge) {
+            return !expired.contains(edge.value());
         }
 
         @Override
-        public void forgetMisses() {}
+        public void clearNegativeCache() {}
     }
 }

@@ -15,7 +15,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Reads its Kafka topic from the beginning and keeps an {@link EdgeBook}. Single thread. */
+/** Reads its Kafka topic from the beginning and keeps an {@link EdgeDeliveries}. Single thread. */
 final class TestEdge implements AutoCloseable {
 
     private final String id;
@@ -24,7 +24,7 @@ final class TestEdge implements AutoCloseable {
     /** Not bound to committed transactions: knows the true end. */
     private final KafkaConsumer<byte[], byte[]> ends;
 
-    private final EdgeBook book = new EdgeBook();
+    private final EdgeDeliveries log = new EdgeDeliveries();
 
     private TestEdge(
             String id,
@@ -53,13 +53,13 @@ final class TestEdge implements AutoCloseable {
         return new TestEdge(id, partition, consumer, new KafkaConsumer<>(kafka.consumer("test-edge-end-" + id)));
     }
 
-    EdgeBook book() {
-        return book;
+    EdgeDeliveries log() {
+        return log;
     }
 
     /** Reads until the interest is active in every partition it was written to. */
     void awaitApplied(Map<Integer, Long> positions, Duration timeout) {
-        await("applied " + positions, timeout, () -> book.hasApplied(positions));
+        await("applied " + positions, timeout, () -> log.hasApplied(positions));
     }
 
     void await(String what, Duration timeout, BooleanSupplier condition) {
@@ -81,7 +81,7 @@ final class TestEdge implements AutoCloseable {
     void poll(Duration wait) {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(wait)) {
             if (!Keys.isProbe(record.key())) {
-                book.take(record.key(), record.value());
+                log.take(record.key(), record.value());
             }
         }
     }

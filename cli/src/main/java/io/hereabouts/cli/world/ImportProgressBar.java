@@ -44,7 +44,7 @@ final class ImportProgressBar implements WorldImport.Progress, AutoCloseable {
 
     /** Once a file: where ids repeat by nature, as those of detectors with many lanes, they would hide what is wrong. */
     @Override
-    public void repeated(String file, Feature.Entity feature) {
+    public void duplicate(String file, Feature.Entity feature) {
         if (filesWithDuplicateIds.add(file)) {
             print(
                     file + ", " + feature.position() + ", " + feature.entity().id()

@@ -44,7 +44,7 @@ public final class Demo {
 
     private static final String PUBLISHER = "detectors";
     static final String TOPIC = "traffic/readings";
-    private static final Duration SETTLE = Duration.ofSeconds(10);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     private final SeededCity city;
     private final String host;
@@ -53,7 +53,7 @@ public final class Demo {
     private final MeterRegistry metrics;
     private final Consumer<String> print;
     private final List<DemoSubscriber> subscribers = new ArrayList<>();
-    private final DeliveryAccounting books = new DeliveryAccounting();
+    private final DeliveryAccounting accounting = new DeliveryAccounting();
     private final Semaphore arrivals = new Semaphore(0);
     private final AtomicLong published = new AtomicLong();
     private final Map<String, Long> expected = new TreeMap<>();
@@ -77,7 +77,7 @@ public final class Demo {
     /**
      * Runs until {@code end} opens or the time is over, then prints the closing table.
      *
-     * @return true if the books balance: everything expected arrived once or was counted as dropped, nothing else came
+     * @return true if all invariants hold: everything expected arrived once or was counted as dropped, nothing else came
      */
     public boolean run(Duration duration, CountDownLatch end) throws InterruptedException {
         subscribers.add(neighborhood("one-stage", city.oneStageDescriptor()));
@@ -88,7 +88,7 @@ public final class Demo {
                 subscribers.stream().map(DemoSubscriber::subscription).toList();
         Oracle oracle = new Oracle(city.entities(), subscriptions);
         Guarantees guarantees = Guarantees.watching(
-                oracle, books, NoDuplicateDelivery.strict(), new PerEntityOrder(), new NoDeliveryOutsideFilter());
+                oracle, accounting, NoDuplicateDelivery.strict(), new PerEntityOrder(), new NoDeliveryOutsideFilter());
         for (DemoSubscriber subscriber : subscribers) {
             subscriber.start(guarantees, line -> {
                 print.accept(line);
@@ -167,7 +167,7 @@ public final class Demo {
         long total = expected.values().stream().mapToLong(Long::longValue).sum();
         boolean coming = true;
         while (coming && delivered() < total) {
-            coming = arrivals.tryAcquire(SETTLE.toMillis(), TimeUnit.MILLISECONDS);
+            coming = arrivals.tryAcquire(IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         }
         arrivals.drainPermits();
     }
@@ -179,9 +179,9 @@ public final class Demo {
     private boolean report(Guarantees guarantees) {
         for (Counter counter :
                 metrics.find("hereabouts.edge.dropped").tag("qos", "1").counters()) {
-            books.droppedByCount(String.valueOf(counter.getId().getTag("reason")), 1, (long) counter.count());
+            accounting.droppedByCount(String.valueOf(counter.getId().getTag("reason")), 1, (long) counter.count());
         }
-        DeliveryAccounting.Totals sums = books.totals(1);
+        DeliveryAccounting.Totals totals = accounting.totals(1);
         print.accept("");
         print.accept(String.format("%-12s %9s %9s %9s", "subscriber", "published", "expected", "delivered"));
         for (DemoSubscriber s : subscribers) {
@@ -192,10 +192,10 @@ public final class Demo {
                     expected.getOrDefault(s.subscription().client(), 0L),
                     s.delivered()));
         }
-        print.accept("dropped by reason: " + (sums.droppedTotal() == 0 ? "none" : sums));
+        print.accept("dropped by reason: " + (totals.droppedTotal() == 0 ? "none" : totals));
         List<String> violations = guarantees.violations();
         violations.forEach(print);
-        print.accept(violations.isEmpty() ? "the books balance" : "the books do NOT balance");
+        print.accept(violations.isEmpty() ? "all invariants hold" : "invariants are VIOLATED");
         return violations.isEmpty();
     }
 }

@@ -85,7 +85,7 @@ final class DemoSubscriber {
                 ? Reading.parse(publish.getPayloadAsBytes())
                 : Optional.empty();
         if (own.isEmpty()) {
-            // published by somebody else: rightly delivered, but not in our books
+            // published by somebody else: rightly delivered, but not accounted for
             return;
         }
         Reading reading = own.get();

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks Kafka, and changes there, what it takes to move from one generation to the next. For one thread. */
+/** The Kafka admin operations of a partition expansion. For one thread. */
 final class GenerationAdmin implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GenerationAdmin.class);
@@ -49,7 +49,7 @@ final class GenerationAdmin implements AutoCloseable {
 
     GenerationAdmin(KafkaConnection kafka) {
         this.kafka = kafka;
-        this.admin = Admin.create(kafka.base("hereabouts-grow"));
+        this.admin = Admin.create(kafka.base("hereabouts-expand"));
     }
 
     /** Whether the members of the group have divided its partitions among themselves. */
@@ -90,7 +90,7 @@ final class GenerationAdmin implements AutoCloseable {
     }
 
     /** How many records before these ends the group has not committed. */
-    long behind(String group, Map<TopicPartition, Long> ends) throws ExecutionException, InterruptedException {
+    long lag(String group, Map<TopicPartition, Long> ends) throws ExecutionException, InterruptedException {
         Map<TopicPartition, OffsetAndMetadata> committed = admin.listConsumerGroupOffsets(group)
                 .partitionsToOffsetAndMetadata()
                 .get();
@@ -114,7 +114,7 @@ final class GenerationAdmin implements AutoCloseable {
                                 new ConfigEntry(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "0"), AlterConfigOp.OpType.SET))))
                 .all()
                 .get();
-        Map<String, Object> settings = kafka.producer("hereabouts-grow-probe");
+        Map<String, Object> settings = kafka.producer("hereabouts-expand-probe");
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
         Set<TopicPartition> open = new HashSet<>(publications(topics));
@@ -161,7 +161,7 @@ final class GenerationAdmin implements AutoCloseable {
         }
     }
 
-    /** Deletes a group whose Kafka topics are gone; false if it had members, who are told to leave. */
+    /** Deletes a group whose Kafka topics are gone; false if it had members, which are removed. */
     boolean deleteGroup(String group) throws ExecutionException, InterruptedException {
         try {
             unlessGone(admin.deleteConsumerGroups(List.of(group)).all());

@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Moves a running system to a generation of {@code publications} and {@code filters} with more partitions. The Kafka
- * topic {@code generations} holds what has been reached, so that after a kill the same call goes on from there. For one
+ * topic {@code generations} holds what has been reached, so that after a kill the same call resumes. For one
  * thread; one at a time for a system.
  *
  * <p>No publication is lost or overtakes another. Publications go to the next generation when every interest of every
@@ -32,13 +32,13 @@ import org.apache.kafka.common.TopicPartition;
 public final class PartitionExpansion implements AutoCloseable {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration LOOK = Duration.ofMillis(100);
-    private static final Duration REMIND = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
     private final Wiring wiring;
     private final TopicCatalogue topics;
-    private final Set<String> without;
-    private final Duration patience;
+    private final Set<String> ignoredEdges;
+    private final Duration timeout;
     private final Consumer<String> progress;
     private final GenerationAdmin admin;
     private final EdgesLog edges;
@@ -46,18 +46,18 @@ public final class PartitionExpansion implements AutoCloseable {
     /**
      * Connects; changes nothing.
      *
-     * @param without edges that are not waited for, because they will never write again
-     * @param patience how long each step may take
-     * @param progress told what is done and waited for, a line each
+     * @param ignoredEdges edges that are not waited for, because they will never write again
+     * @param timeout how long each step may take
+     * @param progress notified of what is done and waited for, a line each
      */
-    public PartitionExpansion(Wiring wiring, Set<String> without, Duration patience, Consumer<String> progress) {
+    public PartitionExpansion(Wiring wiring, Set<String> ignoredEdges, Duration timeout, Consumer<String> progress) {
         this.wiring = wiring;
         this.topics = wiring.topics();
-        this.without = Set.copyOf(without);
-        this.patience = patience;
+        this.ignoredEdges = Set.copyOf(ignoredEdges);
+        this.timeout = timeout;
         this.progress = progress;
         this.admin = new GenerationAdmin(wiring.kafka());
-        this.edges = new EdgesLog(wiring.kafka(), "hereabouts-grow-edges", topics);
+        this.edges = new EdgesLog(wiring.kafka(), "hereabouts-expand-edges", topics);
     }
 
     /** The generations there are. */
@@ -74,17 +74,17 @@ public final class PartitionExpansion implements AutoCloseable {
     }
 
     /**
-     * Begins, or goes on with what was begun; returns when the system has this many partitions.
+     * Begins, or resumes an expansion; returns when the system has this many partitions.
      *
-     * @throws IllegalArgumentException if it has more already, or is growing to another number
+     * @throws IllegalArgumentException if it has more already, or is expanding to another number
      * @throws TimeoutException if a step takes longer than it may; what was reached stays
      */
     public void to(int partitions) throws ExecutionException, InterruptedException, TimeoutException {
         Generations now = now();
-        refuse(now, partitions);
+        validate(now, partitions);
         if (now.next().isEmpty() && partitions > now.current().partitions()) {
             // if the command before was killed at its end
-            retire(now);
+            removeObsolete(now);
             now = prepare(now, partitions);
         }
         if (now.next().isPresent() && !now.switching()) {
@@ -95,17 +95,17 @@ public final class PartitionExpansion implements AutoCloseable {
                 now = finish(now);
             } catch (TimeoutException e) {
                 throw new TimeoutException(
-                        e.getMessage() + "; new publications are not delivered until the growth is finished");
+                        e.getMessage() + "; new publications are not delivered until the expansion is finished");
             }
         }
-        retire(now);
+        removeObsolete(now);
         progress.accept(
                 "publications and filters have " + now.current().partitions() + " partitions: " + now.current());
     }
 
     /**
-     * Takes a growth back that has not switched yet. Removes what is left of the next generation, also if a call that
-     * was killed had taken it back already.
+     * Aborts an expansion that has not switched yet. Removes what is left of the next generation, also if a call that
+     * was killed had aborted it already.
      *
      * @throws IllegalArgumentException if there is none, or it is too late
      */
@@ -119,12 +119,12 @@ public final class PartitionExpansion implements AutoCloseable {
         }
         if (now.next().isPresent()) {
             GenerationsTopic.write(wiring.kafka(), topics, now.aborted());
-            progress.accept("took " + now.next().get() + " back");
+            progress.accept("aborted " + now.next().get());
         }
-        // a growth that was killed may have made the topics of a generation that the record does not know of
-        List<Generation> left = left(current, now.highest() + 1);
+        // an expansion that was killed may have made the topics of a generation that the record does not know of
+        List<Generation> left = obsolete(current, now.highest() + 1);
         if (left.isEmpty() && now.next().isEmpty()) {
-            throw new IllegalArgumentException("nothing grows: there is only " + current);
+            throw new IllegalArgumentException("no expansion is under way: there is only " + current);
         }
         for (Generation generation : left) {
             remove(generation);
@@ -132,12 +132,13 @@ public final class PartitionExpansion implements AutoCloseable {
         progress.accept("there is only " + current);
     }
 
-    private static void refuse(Generations now, int partitions) {
+    private static void validate(Generations now, int partitions) {
         Generation current = now.current();
         if (now.next().isPresent() && now.next().get().partitions() != partitions) {
-            throw new IllegalArgumentException("a growth to " + now.next().get().partitions()
-                    + " partitions is under way: finish it with --partitions "
-                    + now.next().get().partitions() + (now.switching() ? "" : ", or take it back with --abort"));
+            throw new IllegalArgumentException(
+                    "an expansion to " + now.next().get().partitions()
+                            + " partitions is under way: finish it with --partitions "
+                            + now.next().get().partitions() + (now.switching() ? "" : ", or abort it with --abort"));
         }
         if (partitions < current.partitions()) {
             throw new IllegalArgumentException("there are " + current.partitions()
@@ -153,8 +154,8 @@ public final class PartitionExpansion implements AutoCloseable {
             creator.create(next.ofGeneration());
             List<String> problems = creator.check(next.ofGeneration());
             if (!problems.isEmpty()) {
-                throw new IllegalStateException(
-                        String.join("; ", problems) + "; if an earlier growth has left them, remove them with --abort");
+                throw new IllegalStateException(String.join("; ", problems)
+                        + "; if an earlier expansion has left them, remove them with --abort");
             }
         }
         GenerationsTopic.write(wiring.kafka(), topics, preparing);
@@ -184,33 +185,33 @@ public final class PartitionExpansion implements AutoCloseable {
         TopicCatalogue old = topics.at(now.current());
         awaitEdges("that still write to " + old.publications(), lease -> lease.generation() >= next.number());
         if (admin.exists(old)) {
-            awaitSilence(old);
+            awaitQuiescence(old);
             admin.closeForWrites(old);
             progress.accept(old.publications() + " takes no more writes");
             Map<TopicPartition, Long> ends = admin.ends(old);
             String group = wiring.router().at(now.current()).group();
-            await("what is in " + old.publications() + " to be routed", () -> admin.behind(group, ends) == 0);
+            await("what is in " + old.publications() + " to be routed", () -> admin.lag(group, ends) == 0);
         }
-        Generations grown = now.completed();
-        GenerationsTopic.write(wiring.kafka(), topics, grown);
+        Generations completed = now.completed();
+        GenerationsTopic.write(wiring.kafka(), topics, completed);
         progress.accept("all of " + now.current() + " is routed: " + next + " takes over");
-        return grown;
+        return completed;
     }
 
     /** Waits for writers other than edges to notice the next generation. Until then, what they write is routed. */
-    private void awaitSilence(TopicCatalogue old) throws ExecutionException, InterruptedException, TimeoutException {
+    private void awaitQuiescence(TopicCatalogue old) throws ExecutionException, InterruptedException, TimeoutException {
         await(
                 "others than edges to stop writing to " + old.publications() + " (" + topics.generations()
                         + " says where to go)",
                 () -> {
                     Map<TopicPartition, Long> before = admin.ends(old);
-                    TimeUnit.MILLISECONDS.sleep(LOOK.toMillis());
+                    TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL.toMillis());
                     return before.equals(admin.ends(old));
                 });
     }
 
-    private void retire(Generations now) throws ExecutionException, InterruptedException, TimeoutException {
-        for (Generation generation : left(now.current(), now.highest())) {
+    private void removeObsolete(Generations now) throws ExecutionException, InterruptedException, TimeoutException {
+        for (Generation generation : obsolete(now.current(), now.highest())) {
             remove(generation);
         }
     }
@@ -233,7 +234,7 @@ public final class PartitionExpansion implements AutoCloseable {
     }
 
     /** The other generations up to this number that still have Kafka topics or groups. */
-    private List<Generation> left(Generation current, int highest) throws ExecutionException, InterruptedException {
+    private List<Generation> obsolete(Generation current, int highest) throws ExecutionException, InterruptedException {
         List<Generation> left = new ArrayList<>();
         for (int number = 1; number <= highest; number++) {
             // its names are the same with any number of partitions
@@ -260,7 +261,7 @@ public final class PartitionExpansion implements AutoCloseable {
         Set<String> waiting = new TreeSet<>();
         edges.readToEnd();
         edges.registry().leases().forEach((edge, lease) -> {
-            if (!isDone.test(lease) && !without.contains(edge.value())) {
+            if (!isDone.test(lease) && !ignoredEdges.contains(edge.value())) {
                 waiting.add(edge + " on " + lease.host());
             }
         });
@@ -283,17 +284,17 @@ public final class PartitionExpansion implements AutoCloseable {
     private void await(String what, Condition condition, Detail detail)
             throws ExecutionException, InterruptedException, TimeoutException {
         long begin = System.nanoTime();
-        long told = begin;
+        long reportedAt = begin;
         while (!condition.holds()) {
             long now = System.nanoTime();
-            if (now - begin > patience.toNanos()) {
-                throw new TimeoutException("waited " + patience.toSeconds() + " s for " + what + detail.text());
+            if (now - begin > timeout.toNanos()) {
+                throw new TimeoutException("waited " + timeout.toSeconds() + " s for " + what + detail.text());
             }
-            if (now - told > REMIND.toNanos()) {
-                told = now;
-                progress.accept("waits for " + what + detail.text());
+            if (now - reportedAt > PROGRESS_INTERVAL.toNanos()) {
+                reportedAt = now;
+                progress.accept("waiting for " + what + detail.text());
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK.toMillis());
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL.toMillis());
         }
     }
 

@@ -5,7 +5,7 @@ import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 
 /**
- * Tells how far consumers are behind, from the metrics that Kafka's client keeps anyway. We publish only this number,
+ * Computes consumer lag from the metrics that Kafka's client keeps anyway. We publish only this number,
  * not the client's hundreds of series. No state.
  */
 public final class ConsumerLag {

@@ -33,14 +33,14 @@ public final class DeadLetters {
     /** Header: its offset, decimal. */
     public static final String SOURCE_OFFSET = "source-offset";
 
-    /** Header, only where the failed record is left out: why. */
+    /** Header, only where the failed record is omitted: why. */
     public static final String OMITTED = "omitted";
 
     private static final int MAX_DETAIL = 1_000;
 
     private DeadLetters() {}
 
-    /** Whether Kafka takes a dead letter with the whole failed record; if not, use {@link #omitted} instead. */
+    /** Whether a dead letter with the whole failed record fits the size limit; if not, use {@link #omitted} instead. */
     public static boolean fits(byte @Nullable [] key, byte @Nullable [] value, Headers headers) {
         long bytes = (key == null ? 0 : key.length) + (value == null ? 0L : value.length);
         for (Header header : headers) {

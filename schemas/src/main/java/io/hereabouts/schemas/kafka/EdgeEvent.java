@@ -7,13 +7,13 @@ public record EdgeEvent(EdgeId edge, Kind kind) {
 
     /** Which of the edge's records it is. */
     public enum Kind {
-        /** The edge, or another process that has its id, said that it lives. */
+        /** The edge, or another process that has its id, renewed the lease. */
         HEARTBEAT,
-        /** The edge ended, or was taken for gone. */
+        /** The edge ended, or its lease expired. */
         LEASE_DELETED,
-        /** Somebody asks whether the edge lives. */
+        /** A liveness check: the edge answers by renewing its lease. */
         PING,
-        /** The removal of the edge went on, or has ended. */
+        /** The removal of the edge has advanced or ended. */
         REMOVAL
     }
 }

@@ -9,7 +9,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stamp of a tombstone in {@code filters}: owner epoch and version, which a value has as fields and a tombstone has
+ * The owner epoch and version of a tombstone in {@code filters}, which a value has as fields and a tombstone has
  * as headers of 8 bytes big endian, so that removal is ordered like replacement. No state.
  */
 public final class EpochVersionHeaders {

@@ -12,14 +12,13 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
  * Which generations there are, and which of them publications go to: what the only record of the Kafka topic
- * {@code generations} says. A system grows by {@link #preparing}, {@link #switched} and {@link #completed}, in this order.
+ * {@code generations} says. A partition expansion goes through {@link #preparing}, {@link #switched} and {@link #completed}, in this order.
  * Immutable.
  *
  * @param current the one that routers route
  * @param next the one that is being prepared
  * @param switching whether publications go to the next one
- * @param highest the highest number that a generation ever had. That of one which was taken back is not used again:
- *     what its routers said may still be on its way to an edge
+ * @param highest the highest number that a generation ever had. That of one which was aborted is not reused: records of its routers may still be on its way to an edge
  */
 public record Generations(Generation current, Optional<Generation> next, boolean switching, int highest) {
 
@@ -39,7 +38,7 @@ public record Generations(Generation current, Optional<Generation> next, boolean
         }
     }
 
-    /** Only this generation: no growth is under way. */
+    /** Only this generation: no expansion is under way. */
     public static Generations only(Generation current) {
         return new Generations(current, Optional.empty(), false, current.number());
     }
@@ -54,7 +53,7 @@ public record Generations(Generation current, Optional<Generation> next, boolean
         return new Generation(highest + 1, partitions);
     }
 
-    /** The next generation is given up. */
+    /** The next generation is aborted. */
     public Generations aborted() {
         return new Generations(current, Optional.empty(), false, highest);
     }
@@ -101,20 +100,20 @@ public record Generations(Generation current, Optional<Generation> next, boolean
 
     /** What a record says. */
     static Generations parse(byte[] value, Headers headers) throws UndecodableException {
-        PartitionExpansionState growth = Framing.decode(value, PartitionExpansionState.class);
+        PartitionExpansionState state = Framing.decode(value, PartitionExpansionState.class);
         Header highest = headers.lastHeader(HIGHEST);
         try {
             return new Generations(
-                    new Generation(growth.getCurrent(), growth.getPartitions()),
-                    growth.getNext() == 0
+                    new Generation(state.getCurrent(), state.getPartitions()),
+                    state.getNext() == 0
                             ? Optional.empty()
-                            : Optional.of(new Generation(growth.getNext(), growth.getNextPartitions())),
-                    growth.getSwitching(),
+                            : Optional.of(new Generation(state.getNext(), state.getNextPartitions())),
+                    state.getSwitching(),
                     highest == null || highest.value() == null
-                            ? Math.max(growth.getCurrent(), growth.getNext())
+                            ? Math.max(state.getCurrent(), state.getNext())
                             : Integer.parseInt(new String(highest.value(), StandardCharsets.UTF_8)));
         } catch (IllegalArgumentException e) {
-            throw new UndecodableException("growth: " + e.getMessage());
+            throw new UndecodableException("invalid partition expansion state: " + e.getMessage());
         }
     }
 }

@@ -13,9 +13,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of records in our Kafka topics, as UTF-8 text. The key of an interest has three parts, divided by {@code |}:
+ * The keys of records in our Kafka topics, as UTF-8 text. The key of an interest has three parts, separated by {@code |}:
  * neighborhood, topic filter, edge. Only the topic filter may contain that character itself, so the first and the last
- * one are the dividers. A shared topic filter is written as it travels, {@code $share/<share name>/<topic filter>}.
+ * one are the separators. A shared topic filter is written as it travels, {@code $share/<share name>/<topic filter>}.
  */
 public final class Keys {
 
@@ -89,7 +89,7 @@ public final class Keys {
         return parse(text(key, 0));
     }
 
-    /** Key in {@code subscriptions}; the parts are divided by U+0000, which MQTT allows in none of them. */
+    /** Key in {@code subscriptions}; the parts are separated by U+0000, which MQTT allows in none of them. */
     public static byte[] subscription(EdgeId edge, String client, String topicFilter, String neighborhoodId) {
         return utf8(String.join("\0", edge.value(), client, topicFilter, neighborhoodId));
     }
@@ -114,12 +114,12 @@ public final class Keys {
         return utf8(edge.value());
     }
 
-    /** Key in {@code edges} under which somebody asks whether an edge lives, which then renews its lease at once. */
+    /** Key in {@code edges} of a ping, which an edge answers by renewing its lease at once. */
     public static byte[] leasePing(EdgeId edge) {
         return utf8("?|" + edge.value());
     }
 
-    /** Key in {@code edges} of how far the removal of an edge is. */
+    /** Key in {@code edges} of the phase of an edge's removal. */
     public static byte[] edgeRemoval(EdgeId edge) {
         return utf8("x|" + edge.value());
     }

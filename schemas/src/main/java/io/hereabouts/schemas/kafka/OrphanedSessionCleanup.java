@@ -29,8 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Settles what the clients of an edge leave behind when the edge is gone: publishes their wills, and withdraws their
- * claims to sessions. For whoever removes the edge, and for an edge that comes back. A will is removed once Kafka has
+ * Cleans up the sessions of an edge that is gone: publishes their wills and deletes their session claims. For whoever removes the edge, and for an edge that comes back. A will is removed once Kafka has
  * its publication; if the process is killed in between, the will is published once more, under the same
  * {@code publication-id}. For one thread.
  */
@@ -56,14 +55,14 @@ public final class OrphanedSessionCleanup {
     }
 
     /**
-     * Publishes the wills of all connections that the edge had, and withdraws what its clients claimed.
+     * Publishes the wills of all connections that the edge had, and deletes its session claims.
      *
      * @return how many wills
-     * @throws KafkaException if Kafka does not answer, or does not take it
+     * @throws KafkaException if Kafka does not answer, or a write fails
      */
     public int cleanUp(EdgeId edge) throws InterruptedException {
         int published = publishWills(edge);
-        withdrawClaims(edge);
+        deleteClaims(edge);
         return published;
     }
 
@@ -71,7 +70,7 @@ public final class OrphanedSessionCleanup {
      * Publishes the wills of all connections that the edge had.
      *
      * @return how many
-     * @throws KafkaException if Kafka does not answer, or does not take it
+     * @throws KafkaException if Kafka does not answer, or a write fails
      */
     public int publishWills(EdgeId edge) throws InterruptedException {
         String prefix = edge.value() + "\0";
@@ -88,7 +87,7 @@ public final class OrphanedSessionCleanup {
             try {
                 publications.add(published(Framing.decode(value, Will.class)));
             } catch (UndecodableException | IllegalArgumentException e) {
-                LOG.warn("a will that edge {} left behind is removed unpublished: {}", edge, e.getMessage());
+                LOG.warn("Discarding an undecodable will of edge {}: {}", edge, e.getMessage());
             }
         }
         List<RecordMetadata> written =
@@ -100,9 +99,9 @@ public final class OrphanedSessionCleanup {
             }
         }
         write(retained);
-        write(removals(topics.wills(), wills.keySet()));
+        write(tombstones(topics.wills(), wills.keySet()));
         if (!publications.isEmpty()) {
-            LOG.info("published {} wills that clients of edge {} left behind", publications.size(), edge);
+            LOG.info("Published {} wills of orphaned sessions of edge {}", publications.size(), edge);
         }
         return publications.size();
     }
@@ -115,7 +114,7 @@ public final class OrphanedSessionCleanup {
         }
 
         /** What is retained of it: nothing if its payload is empty. */
-        byte @Nullable [] kept() {
+        byte @Nullable [] retainedValue() {
             return publication.getPayload().hasRemaining() ? record.value() : null;
         }
     }
@@ -148,7 +147,7 @@ public final class OrphanedSessionCleanup {
     /** The offset of a publication, which decides which one is retained. */
     private static long offset(RecordMetadata written) {
         if (!written.hasOffset()) {
-            throw new KafkaException("Kafka has a will and does not say where");
+            throw new KafkaException("Kafka acknowledged a will without an offset");
         }
         return written.offset();
     }
@@ -159,7 +158,7 @@ public final class OrphanedSessionCleanup {
             byte[] topic = will.record().key();
             int partitions = producer.partitionsFor(topics.retainedMessages()).size();
             return new ProducerRecord<>(
-                    topics.retainedMessages(), Partitions.partitionOf(topic, partitions), topic, will.kept());
+                    topics.retainedMessages(), Partitions.partitionOf(topic, partitions), topic, will.retainedValue());
         }
         byte[] key = new RetainedKey(
                         will.publication().getTopic(), new String(will.record().key(), StandardCharsets.UTF_8))
@@ -170,7 +169,7 @@ public final class OrphanedSessionCleanup {
                 Partitions.partitionOf(key, partitions),
                 null,
                 key,
-                will.kept(),
+                will.retainedValue(),
                 new SourcePosition(topics.generation().number(), offset).headers());
     }
 
@@ -194,10 +193,10 @@ public final class OrphanedSessionCleanup {
      * Removes the claims of the edge's clients. If a client has moved to another edge since they were read, that edge
      * sees its new claim removed and writes it again.
      */
-    private void withdrawClaims(EdgeId edge) throws InterruptedException {
+    private void deleteClaims(EdgeId edge) throws InterruptedException {
         Map<String, SessionClaim> claims = claims();
         claims.values().removeIf(claim -> !claim.getEdge().equals(edge.value()));
-        write(removals(topics.sessions(), claims.keySet()));
+        write(tombstones(topics.sessions(), claims.keySet()));
     }
 
     private static Optional<SessionClaim> claim(byte[] value) {
@@ -212,7 +211,7 @@ public final class OrphanedSessionCleanup {
         TopicReader.readAll(kafka, topic, record -> each.accept(record.key(), record.value()));
     }
 
-    private static List<ProducerRecord<byte[], byte[]>> removals(String topic, Set<String> keys) {
+    private static List<ProducerRecord<byte[], byte[]>> tombstones(String topic, Set<String> keys) {
         return keys.stream()
                 .map(key -> new ProducerRecord<byte[], byte[]>(topic, 0, key.getBytes(StandardCharsets.UTF_8), null))
                 .toList();
@@ -229,7 +228,8 @@ public final class OrphanedSessionCleanup {
             try {
                 written.add(one.get());
             } catch (ExecutionException e) {
-                throw new KafkaException("Kafka did not take what an edge left behind: " + e.getCause(), e);
+                throw new KafkaException(
+                        "Failed to write the cleanup of orphaned sessions to Kafka: " + e.getCause(), e);
             }
         }
         return written;

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one part for each generation that there is: starts one for a generation that is being prepared, tells it when
+ * Keeps one part for each generation that there is: starts one for a generation that is being prepared, notifies it when
  * its generation becomes the current one, and closes it when its generation is gone. Thread-safe.
  *
  * @param <P> what is kept
@@ -49,7 +49,7 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
          */
         P start(Generation generation, boolean isCurrent) throws InterruptedException;
 
-        /** Tells a part to do all of its work from now on; may be called more than once. */
+        /** Makes a part do all of its work from now on; may be called more than once. */
         void becomeCurrent(P part);
     }
 
@@ -65,15 +65,16 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
         this.name = name;
         this.parts = parts;
         this.topic = topic;
-        this.worker = Executors.newSingleThreadScheduledExecutor(work -> new Thread(work, name + "-generations"));
+        this.worker =
+                Executors.newSingleThreadScheduledExecutor(work -> new Thread(work, name + "-generations-reconciler"));
     }
 
     /**
-     * Starts a part for each generation that there is now, and goes on doing so.
+     * Starts a part for each generation that there is now, and for each later one.
      *
      * @param name begins the names of threads and of Kafka clients
      * @param topics as the settings have them
-     * @throws IllegalStateException if Kafka does not say which generations there are
+     * @throws IllegalStateException if the Kafka topic {@code generations} cannot be read
      * @throws RuntimeException what the start of the current generation's part throws
      */
     public static <P extends PerGeneration.Part> PerGeneration<P> start(
@@ -93,11 +94,12 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
             kept.close();
             throw e;
         }
-        var unused = kept.worker.scheduleWithFixedDelay(kept::adaptAndGoOn, 0, RETRY.toMillis(), TimeUnit.MILLISECONDS);
+        var unused =
+                kept.worker.scheduleWithFixedDelay(kept::reconcileSafely, 0, RETRY.toMillis(), TimeUnit.MILLISECONDS);
         return kept;
     }
 
-    /** A growth may end meanwhile, and take away the Kafka topics that the part was starting with. */
+    /** A partition expansion may end meanwhile and delete the Kafka topics that the part was starting with. */
     private void startCurrent() throws InterruptedException {
         Generation current = topic.now().current();
         try {
@@ -116,21 +118,21 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
         return part == null ? running.firstEntry().getValue() : part;
     }
 
-    /** The generations there are, as far as this process has heard. */
+    /** The generations there are, as far as this process has read. */
     public Generations generations() {
         return topic.now();
     }
 
     /** Never throws: an executor does not repeat a task that did. */
-    private void adaptAndGoOn() {
+    private void reconcileSafely() {
         try {
-            adapt();
+            reconcile();
         } catch (RuntimeException | Error e) {
-            LOG.error("{}: could not follow the generations, tries again", name, e);
+            LOG.error("{}: failed to reconcile the generations; retrying", name, e);
         }
     }
 
-    private void adapt() {
+    private void reconcile() {
         Generations now = topic.now();
         for (Generation generation : now.all()) {
             if (!running.containsKey(generation)) {
@@ -145,7 +147,7 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
         for (Iterator<Map.Entry<Generation, P>> all = running.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<Generation, P> part = all.next();
             if (!now.all().contains(part.getKey())) {
-                LOG.info("{}: {} is no more", name, part.getKey());
+                LOG.info("{}: stopping for {}, which was removed", name, part.getKey());
                 // first, because one that closes looks dead, and whoever probes a process with that ends it
                 all.remove();
                 part.getValue().close();
@@ -156,14 +158,14 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
 
     private void start(Generation generation, boolean isCurrent) {
         try {
-            LOG.info("{}: starts for {}", name, generation);
+            LOG.info("{}: starting for {}", name, generation);
             running.put(generation, parts.start(generation, isCurrent));
             problems.remove(generation);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             problems.put(generation, String.valueOf(e.getMessage()));
-            LOG.warn("{}: cannot start for {}, tries again: {}", name, generation, e.toString());
+            LOG.warn("{}: failed to start for {}; retrying: {}", name, generation, e.toString());
         }
     }
 

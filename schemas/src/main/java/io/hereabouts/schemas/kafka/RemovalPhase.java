@@ -1,12 +1,12 @@
 package io.hereabouts.schemas.kafka;
 
-/** How far a resolver is with removing an edge whose lease was lost. */
+/** The phase of the removal of an edge whose lease has expired. */
 public enum RemovalPhase {
     /**
      * Its lease, interests and subscriptions are being removed; a process that starts with its id waits, some seconds.
      */
     WITHDRAWING,
-    /** Resolvers and routers have yet to take notice. A process that starts now with its id ends the removal. */
+    /** Resolvers and routers have yet to consume the tombstones. A process that starts now with its id ends the removal. */
     WAITING,
     /** Its Kafka topic is being deleted; a process that starts with its id waits, some seconds. */
     DELETING;

@@ -31,10 +31,10 @@ public record TopicCatalogue(
     private static final int MESSAGE_PARTITIONS = 12;
     private static final int RETAINED_PARTITIONS = 12;
 
-    /** Room for a publication, and for a key with a topic name of up to 65,535 bytes. */
+    /** Fits a publication and a key with a topic name of up to 65,535 bytes. */
     private static final String MAX_RETAINED_BYTES = String.valueOf(2_097_152 + 131_072);
 
-    /** Room for a publication, and for a key with a client id. */
+    /** Fits a publication and a key with a client id. */
     private static final int MAX_WILL_BYTES = 2_228_224;
 
     public TopicCatalogue {
@@ -50,7 +50,7 @@ public record TopicCatalogue(
     }
 
     /**
-     * The topics of a system that has not grown.
+     * The topics of a system whose partitions were never expanded.
      *
      * @param partitions of {@code publications}, {@code filters} and {@code entities}
      */
@@ -106,7 +106,7 @@ public record TopicCatalogue(
         return prefix + "wills";
     }
 
-    /** Messages without entity that edges carry to each other. */
+    /** Messages without entity that are bridged between edges. */
     public String messages() {
         return prefix + "messages";
     }
@@ -116,7 +116,7 @@ public record TopicCatalogue(
         return prefix + "retained-messages";
     }
 
-    /** The consumer group in whose name an edge commits how far its messages have come. */
+    /** The consumer group under which an edge checkpoints bridged messages. */
     public String messagesGroup(EdgeId edge) {
         return messages() + "." + edge.value();
     }
@@ -153,7 +153,7 @@ public record TopicCatalogue(
         return prefix + "deliveries." + edge.value();
     }
 
-    /** The consumer group in whose name an edge commits how far its deliveries have come. */
+    /** The consumer group under which an edge checkpoints its deliveries. */
     public String deliveriesGroup(EdgeId edge) {
         return deliveries(edge);
     }
@@ -231,15 +231,15 @@ public record TopicCatalogue(
         String wrong = "has " + found + " partitions, expected " + topic.partitions();
         boolean isSet = List.of(publications(), filters(), entities()).contains(topic.name());
         String set = wrong + ": set topics.partitions=" + found;
-        String grow = "run 'hereabouts topics expand --partitions " + Math.max(found, topic.partitions()) + "'";
+        String expand = "run 'hereabouts topics expand --partitions " + Math.max(found, topic.partitions()) + "'";
         if (isSet && found > 0 && found < topic.partitions()) {
-            return set + " and " + grow;
+            return set + " and " + expand;
         }
-        boolean mayGrow =
+        boolean mayExpand =
                 isSet && !topic.name().equals(entities()) && generation().number() == 1;
-        return mayGrow && found > topic.partitions()
-                ? set + " if it was made so; if partitions were added to it, which misroutes, make it anew"
-                        + " (docs/what-is-lost.md) and " + grow
+        return mayExpand && found > topic.partitions()
+                ? set + " if it was made so; if partitions were added to it, which misroutes, recreate it"
+                        + " (docs/guides/disaster-recovery.md) and " + expand
                 : wrong;
     }
 

@@ -2,13 +2,12 @@ package io.hereabouts.schemas.kafka;
 
 import io.hereabouts.schemas.ops.HealthCheck;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -61,10 +60,7 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
     private final Task task;
     private final Duration outageAfter;
     private final Thread thread;
-    private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
-
-    /** The end offsets that each of {@code waiting} has to reach, once known. Owned by the thread. */
-    private final Map<CompletableFuture<Void>, Map<TopicPartition, Long>> targets = new HashMap<>();
+    private final Queue<Barrier> barriers = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable String outage;
     private volatile @Nullable Throwable death;
@@ -99,12 +95,12 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
      * through outages; is cancelled when the follower stops.
      */
     public CompletableFuture<Void> readToEnd() {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        waiting.add(done);
+        Barrier barrier = new Barrier();
+        barriers.add(barrier);
         if (stopped) {
-            done.cancel(false);
+            barrier.reached.cancel(false);
         }
-        return done;
+        return barrier.reached;
     }
 
     /** Aborts the task's current or next blocking call to Kafka; the task is then run again. */
@@ -146,7 +142,7 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
         try {
             task.poll();
             trackOutage();
-            completeWaiting();
+            barriers.removeIf(Barrier::completeIfReached);
         } catch (WakeupException e) {
             LOG.trace("{} was woken up", thread.getName());
         } catch (InterruptException e) {
@@ -189,21 +185,11 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
         outage = message;
     }
 
-    private void completeWaiting() {
-        for (CompletableFuture<Void> done : waiting) {
-            if (reader.hasReached(targets.computeIfAbsent(done, unused -> reader.endOffsets()))) {
-                waiting.remove(done);
-                targets.remove(done);
-                done.complete(null);
-            }
-        }
-    }
-
     private void markStopped() {
         synchronized (this) {
             stopped = true;
         }
-        waiting.forEach(done -> done.cancel(false));
+        barriers.forEach(barrier -> barrier.reached.cancel(false));
     }
 
     private synchronized void interruptUnlessStopped() {
@@ -241,6 +227,22 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A call of {@link #readToEnd}. The follower's thread asks for the end offsets. */
+    private final class Barrier {
+        final CompletableFuture<Void> reached = new CompletableFuture<>();
+        private @Nullable Map<TopicPartition, Long> ends;
+
+        boolean completeIfReached() {
+            if (ends == null) {
+                ends = reader.endOffsets();
+            }
+            if (reader.hasReached(ends)) {
+                reached.complete(null);
+            }
+            return reached.isDone();
         }
     }
 }

@@ -30,12 +30,13 @@ public final class TopicWait {
      * Returns when Kafka answers and has all topics that every process needs. Does not check their partitions and
      * settings; that is for those who use them.
      *
-     * @param obstacle told what is being waited for, whenever that changes
-     * @throws TimeoutException if that takes longer than {@code atMost}, saying what is missing and what to do
+     * @param waitingFor notified of what is being waited for, whenever that changes
+     * @throws TimeoutException if that takes longer than {@code timeout}, saying what is missing and what to do
      */
-    public static void await(KafkaConnection kafka, TopicCatalogue topics, Duration atMost, Consumer<String> obstacle)
+    public static void await(
+            KafkaConnection kafka, TopicCatalogue topics, Duration timeout, Consumer<String> waitingFor)
             throws InterruptedException, TimeoutException {
-        long deadline = System.nanoTime() + atMost.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         String last = "";
         try (Admin admin = Admin.create(KafkaPing.withShortTimeouts(kafka, "hereabouts-start"))) {
             while (true) {
@@ -48,11 +49,11 @@ public final class TopicWait {
                     return;
                 }
                 if (!now.equals(last)) {
-                    obstacle.accept(now);
+                    waitingFor.accept(now);
                     last = now;
                 }
                 if (System.nanoTime() - deadline > 0) {
-                    throw new TimeoutException(now + "; waited " + atMost.toSeconds() + " s");
+                    throw new TimeoutException(now + "; waited " + timeout.toSeconds() + " s");
                 }
                 TimeUnit.MILLISECONDS.sleep(RETRY.toMillis());
             }
@@ -89,11 +90,11 @@ public final class TopicWait {
             throws InterruptedException {
         try {
             Set<String> there = new HashSet<>(admin.listTopics().names().get());
-            TopicCatalogue grown = there.contains(topics.generations())
+            TopicCatalogue current = there.contains(topics.generations())
                     ? topics.at(
                             GenerationsTopic.read(kafka, topics, READ_TIMEOUT).current())
                     : topics;
-            grown.fixed().stream().map(TopicSpec::name).forEach(needed::add);
+            current.fixed().stream().map(TopicSpec::name).forEach(needed::add);
             List<String> missing =
                     needed.stream().filter(name -> !there.contains(name)).toList();
             return missing.isEmpty()
@@ -103,7 +104,7 @@ public final class TopicWait {
         } catch (ExecutionException | TimeoutException e) {
             return "Kafka at " + kafka.bootstrapServers()
                     + (e.getCause() instanceof AuthenticationException refusal
-                            ? " does not let us in: " + refusal.getMessage()
+                            ? " refused authentication: " + refusal.getMessage()
                             : " does not answer");
         }
     }

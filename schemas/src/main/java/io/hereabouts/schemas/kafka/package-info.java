@@ -1,4 +1,4 @@
-/** Kafka topics: names, settings, keys, partitions, and how their clients are set up. */
+/** Kafka topics: names, settings, keys, headers and partitions; client settings; reading and following. */
 @NullMarked
 package io.hereabouts.schemas.kafka;
 

@@ -10,7 +10,7 @@ import java.util.List;
  * @param neighborhoodId SUBSCRIBE, UNSUBSCRIBE: an id that the client chose; PUBLISH to the client: one for each
  *     neighborhood that matched
  * @param entity PUBLISH: id of the physical entity whose state this is
- * @param publicationId PUBLISH to the client: stays the same when the publication is repeated
+ * @param publicationId PUBLISH to the client: the same in duplicates, for deduplication
  */
 public record UserPropertyNames(String neighborhood, String neighborhoodId, String entity, String publicationId) {
 

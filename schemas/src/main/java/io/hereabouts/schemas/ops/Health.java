@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a component answered. Immutable.
+ * The result of a component's health check. Immutable.
  *
  * @param component what it is called, e.g. {@code router}
- * @param reasons why it is not fine, a line each; empty if it is
+ * @param reasons why it is not healthy, a line each; empty if it is
  */
 public record Health(String component, State state, List<String> reasons) {
 
@@ -17,7 +17,7 @@ public record Health(String component, State state, List<String> reasons) {
         LIVE,
         /** Nothing: it does its work. */
         READY,
-        /** Wait, or remove the reason; then it goes on by itself. */
+        /** Wait, or remove the reason; then it recovers by itself. */
         NOT_READY,
         /** Start the process again: it will not recover. */
         DEAD;
@@ -30,14 +30,14 @@ public record Health(String component, State state, List<String> reasons) {
 
     public Health {
         reasons = List.copyOf(reasons);
-        boolean fine = state == State.LIVE || state == State.READY;
-        if (fine != reasons.isEmpty()) {
+        boolean healthy = state == State.LIVE || state == State.READY;
+        if (healthy != reasons.isEmpty()) {
             throw new IllegalArgumentException(component + " is " + state + " for " + reasons.size() + " reasons");
         }
     }
 
     /** True if nothing is to be done. */
-    public boolean isFine() {
+    public boolean isHealthy() {
         return reasons.isEmpty();
     }
 }

@@ -3,13 +3,13 @@ package io.hereabouts.schemas.ops;
 import java.util.List;
 import java.util.Optional;
 
-/** A component that can be asked how it is. Thread-safe; each answer is about the moment of the question. */
+/** The liveness and readiness of a component. Thread-safe; no result is cached. */
 public interface HealthCheck {
 
-    /** Why it can never do its work again in this process; empty as long as it can. Answers at once. */
+    /** Liveness: why it can never do its work again in this process; empty as long as it can. Answers at once. */
     Optional<String> dead();
 
-    /** Why it does not do its work now, a line each; empty if it does. May ask others and take a few seconds. */
+    /** Readiness: why it does not do its work now, a line each; empty if it does. May ask others and take a few seconds. */
     List<String> notReady();
 
     /** A check that is dead if any of these is, and not ready for all of their reasons. */

@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
-/** Answers questions about single things of a process, such as its clients. Thread-safe; may take a few seconds. */
+/** Looks up an object of a process by id, such as a client. Thread-safe; may take a few seconds. */
 @FunctionalInterface
 public interface Lookup {
 
     /**
-     * What there is to say about the thing with this id now; empty if there is no such thing.
+     * The current state of the object with this id; empty if there is none.
      *
-     * @param more the other parameters of the question, by name
+     * @param more the other query parameters, by name
      * @throws IllegalArgumentException saying what is wrong with them
      * @throws TimeoutException if the answer cannot be had now
      */

@@ -1,7 +1,7 @@
 package io.hereabouts.schemas.ops;
 
 /**
- * Where a process answers about itself.
+ * Where a process serves metrics and health.
  *
  * @param host to bind to
  * @param port 0 for any free one

@@ -17,8 +17,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Answers over HTTP about a process: {@code /metrics} in Prometheus' text format, {@code /health/live} and
- * {@code /health/ready}, and what its components tell about single things. It is opened before and closed after
+ * The HTTP endpoint of a process: {@code /metrics} in Prometheus' text format, {@code /health/live} and
+ * {@code /health/ready}, and the {@link Lookup}s of its components. It is opened before and closed after
  * everything else in the process, so that it answers while the process starts and while it stops. Thread-safe.
  */
 public final class OpsEndpoint implements AutoCloseable {

@@ -33,7 +33,7 @@ final class OpsHandler implements HttpHandler {
     private final ProcessHealth health;
     private final Map<String, Lookup> lookups = new ConcurrentSkipListMap<>();
 
-    private record Answer(int status, String type, String body) {}
+    private record Response(int status, String type, String body) {}
 
     OpsHandler(PrometheusMeterRegistry registry, ProcessHealth health) {
         this.registry = registry;
@@ -48,9 +48,9 @@ final class OpsHandler implements HttpHandler {
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             boolean head = exchange.getRequestMethod().equals("HEAD");
-            Answer answer = head || exchange.getRequestMethod().equals("GET")
+            Response answer = head || exchange.getRequestMethod().equals("GET")
                     ? answer(exchange.getRequestURI())
-                    : new Answer(405, TEXT, "expected GET\n");
+                    : new Response(405, TEXT, "expected GET\n");
             byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", answer.type());
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
@@ -61,7 +61,7 @@ final class OpsHandler implements HttpHandler {
         }
     }
 
-    private Answer answer(URI asked) {
+    private Response answer(URI asked) {
         String path = asked.getPath();
         try {
             Lookup lookup = lookups.get(path);
@@ -69,11 +69,11 @@ final class OpsHandler implements HttpHandler {
                 return found(path, lookup, asked.getRawQuery());
             }
             return switch (path) {
-                case "/metrics" -> new Answer(200, PROMETHEUS, registry.scrape());
+                case "/metrics" -> new Response(200, PROMETHEUS, registry.scrape());
                 case "/health/live" -> json("live", health.live());
                 case "/health/ready" -> json("ready", health.ready());
                 default ->
-                    new Answer(
+                    new Response(
                             404,
                             TEXT,
                             "there are /metrics, /health/live, /health/ready"
@@ -84,24 +84,24 @@ final class OpsHandler implements HttpHandler {
             };
         } catch (RuntimeException e) {
             LOG.error("{} failed", path, e);
-            return new Answer(500, TEXT, e + "\n");
+            return new Response(500, TEXT, e + "\n");
         }
     }
 
-    private static Answer found(String path, Lookup lookup, @Nullable String query) {
+    private static Response found(String path, Lookup lookup, @Nullable String query) {
         try {
             Map<String, String> parameters = query == null ? new HashMap<>() : parameters(query);
             String id = parameters.remove(ID);
             if (id == null) {
-                return new Answer(400, TEXT, "expected " + path + "?" + ID + "=…\n");
+                return new Response(400, TEXT, "expected " + path + "?" + ID + "=…\n");
             }
             return lookup.of(id, parameters)
-                    .map(json -> new Answer(200, JSON, json + "\n"))
-                    .orElseGet(() -> new Answer(404, TEXT, "there is no such thing here\n"));
+                    .map(json -> new Response(200, JSON, json + "\n"))
+                    .orElseGet(() -> new Response(404, TEXT, "not found\n"));
         } catch (IllegalArgumentException e) {
-            return new Answer(400, TEXT, e.getMessage() + "\n");
+            return new Response(400, TEXT, e.getMessage() + "\n");
         } catch (TimeoutException e) {
-            return new Answer(503, TEXT, e.getMessage() + "\n");
+            return new Response(503, TEXT, e.getMessage() + "\n");
         }
     }
 
@@ -117,10 +117,10 @@ final class OpsHandler implements HttpHandler {
         return parameters;
     }
 
-    private static Answer json(String question, List<Health> components) {
-        boolean fine = components.stream().allMatch(Health::isFine);
+    private static Response json(String kind, List<Health> components) {
+        boolean healthy = components.stream().allMatch(Health::isHealthy);
         ObjectNode body = JsonNodeFactory.instance.objectNode();
-        body.put(question, fine);
+        body.put(kind, healthy);
         ArrayNode list = body.putArray("components");
         for (Health component : components) {
             ObjectNode entry = list.addObject();
@@ -129,6 +129,6 @@ final class OpsHandler implements HttpHandler {
             ArrayNode reasons = entry.putArray("reasons");
             component.reasons().forEach(reasons::add);
         }
-        return new Answer(fine ? 200 : 503, JSON, body + "\n");
+        return new Response(healthy ? 200 : 503, JSON, body + "\n");
     }
 }

@@ -15,37 +15,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks each component of a process how it is. It knows the names of all components from the start, so a process is not
+ * Runs the health checks of all components of a process. It knows the names of all components from the start, so a process is not
  * ready before the last of them is. No answer is kept. Thread-safe.
  */
 public final class ProcessHealth {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProcessHealth.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final Duration patience;
-    private final Map<String, Asked> components = new LinkedHashMap<>();
+    private final Duration timeout;
+    private final Map<String, SingleFlight> components = new LinkedHashMap<>();
     private boolean stopping;
 
     /** @param components all that the process consists of, in the order they are shown; none of them has started */
     public ProcessHealth(List<String> components) {
-        this(components, PATIENCE);
+        this(components, TIMEOUT);
     }
 
-    /** @param patience how long a component may take to answer whether it is ready */
-    ProcessHealth(List<String> components, Duration patience) {
-        this.patience = patience;
+    /** @param timeout how long a component may take to answer whether it is ready */
+    ProcessHealth(List<String> components, Duration timeout) {
+        this.timeout = timeout;
         components.forEach(component -> starting(component, "has not started"));
     }
 
     /** The component is being started, and this is what it does or waits for. */
     public void starting(String component, String reason) {
-        watch(component, new Waits(reason));
+        watch(component, new NotReady(reason));
     }
 
     /** The component has started. */
     public synchronized void watch(String component, HealthCheck check) {
-        components.put(component, new Asked(check));
+        components.put(component, new SingleFlight(check));
     }
 
     /**
@@ -65,13 +65,13 @@ public final class ProcessHealth {
 
     /** Asks every component whether it does its work; one that does not answer within 5 seconds does not. */
     public List<Health> ready() {
-        Map<String, Asked> asked = current();
-        long deadline = System.nanoTime() + patience.toNanos();
-        List<Question> questions = asked.entrySet().stream()
-                .map(entry -> new Question(
-                        entry.getKey(), entry.getValue().check, entry.getValue().ask()))
+        Map<String, SingleFlight> checks = current();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        List<PendingCheck> pending = checks.entrySet().stream()
+                .map(entry -> new PendingCheck(
+                        entry.getKey(), entry.getValue().check, entry.getValue().start()))
                 .toList();
-        return questions.stream()
+        return pending.stream()
                 .map(q -> dead(q.component, q.check).orElseGet(() -> ready(q.component, await(q.answer, deadline))))
                 .toList();
     }
@@ -88,27 +88,27 @@ public final class ProcessHealth {
         try {
             return answer.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            return List.of("does not say within " + patience.toMillis() + " ms how it is");
+            return List.of("health check timed out after " + timeout.toMillis() + " ms");
         } catch (ExecutionException e) {
             LOG.error("a health check failed", e.getCause());
-            return List.of("cannot say how it is: " + e.getCause());
+            return List.of("health check failed: " + e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return List.of("was not asked: this process is stopping");
+            return List.of("health check interrupted: this process is stopping");
         }
     }
 
-    private synchronized Map<String, Asked> current() {
-        Map<String, Asked> current = new LinkedHashMap<>(components);
+    private synchronized Map<String, SingleFlight> current() {
+        Map<String, SingleFlight> current = new LinkedHashMap<>(components);
         if (stopping) {
-            current.replaceAll((component, asked) -> new Asked(new Waits("is stopping")));
+            current.replaceAll((component, check) -> new SingleFlight(new NotReady("is stopping")));
         }
         return current;
     }
 
-    private record Question(String component, HealthCheck check, CompletableFuture<List<String>> answer) {}
+    private record PendingCheck(String component, HealthCheck check, CompletableFuture<List<String>> answer) {}
 
-    private record Waits(String reason) implements HealthCheck {
+    private record NotReady(String reason) implements HealthCheck {
         @Override
         public Optional<String> dead() {
             return Optional.empty();
@@ -120,24 +120,24 @@ public final class ProcessHealth {
         }
     }
 
-    /** Asks one question at a time: a component that hangs costs one thread, however often it is asked. */
-    private static final class Asked {
+    /** Runs one readiness check at a time, so that a component that hangs costs only one thread. */
+    private static final class SingleFlight {
         private final HealthCheck check;
-        private @Nullable CompletableFuture<List<String>> question;
+        private @Nullable CompletableFuture<List<String>> inFlight;
 
-        Asked(HealthCheck check) {
+        SingleFlight(HealthCheck check) {
             this.check = check;
         }
 
-        synchronized CompletableFuture<List<String>> ask() {
-            if (question == null || question.isDone()) {
-                question = CompletableFuture.supplyAsync(check::notReady, task -> {
+        synchronized CompletableFuture<List<String>> start() {
+            if (inFlight == null || inFlight.isDone()) {
+                inFlight = CompletableFuture.supplyAsync(check::notReady, task -> {
                     Thread thread = new Thread(task, "hereabouts-health");
                     thread.setDaemon(true);
                     thread.start();
                 });
             }
-            return question;
+            return inFlight;
         }
     }
 }

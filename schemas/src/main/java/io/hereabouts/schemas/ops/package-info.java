@@ -1,4 +1,4 @@
-/** What a process says about itself over HTTP: metrics and health. */
+/** Metrics and health over HTTP. */
 @NullMarked
 package io.hereabouts.schemas.ops;
 

@@ -17,7 +17,7 @@ public final class SliceIds {
 
     private SliceIds() {}
 
-    /** Ids as the bytes of a slice; repeats are written once. */
+    /** Ids as the bytes of a slice; duplicates are written once. */
     public static byte[] encode(Collection<String> ids) {
         TreeSet<byte[]> sorted = new TreeSet<>(Arrays::compareUnsigned);
         for (String id : ids) {

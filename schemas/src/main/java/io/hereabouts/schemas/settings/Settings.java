@@ -80,7 +80,7 @@ public final class Settings {
         }
         Matcher unknown = UNKNOWN.matcher(message);
         if (unknown.find()) {
-            return unknown.group(1) + " is no setting, see docs/configuration.md";
+            return unknown.group(1) + " is no setting, see docs/reference/configuration.md";
         }
         return message;
     }

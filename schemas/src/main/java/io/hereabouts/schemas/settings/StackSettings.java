@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Every setting of Hereabouts, with its default: what {@code docs/configuration.md} lists. Read by {@link Settings}.
+ * Every setting of Hereabouts, with its default: what {@code docs/reference/configuration.md} lists. Read by {@link Settings}.
  * Durations are written {@code 500ms}, {@code 10s}, {@code 5m}, {@code 1h} or {@code 7d}.
  */
 @ConfigMapping(prefix = "hereabouts")
 public interface StackSettings {
 
-    /** Folder for what the embedded stack keeps. */
+    /** Directory for what the embedded stack keeps. */
     @WithDefault("data")
     Path data();
 
@@ -159,7 +159,7 @@ public interface StackSettings {
         /** Absent: the key has the password of the keystore. */
         Optional<Path> keyPasswordFile();
 
-        /** The authorities that vouch for the certificates of clients. */
+        /** The certificate authorities that are trusted for client certificates. */
         Optional<Path> truststore();
 
         Optional<Path> truststorePasswordFile();
@@ -172,26 +172,26 @@ public interface StackSettings {
         boolean userFromCertificate();
     }
 
-    /** Whether a client proves who it is by a certificate. */
+    /** Whether a client authenticates with a certificate. */
     enum ClientCertificate {
         NONE,
         OPTIONAL,
         REQUIRED
     }
 
-    /** Who may do what. */
+    /** Authentication and authorization. */
     interface Security {
         /** The security file; absent: everybody may do everything. */
         Optional<Path> file();
 
-        /** How often to look whether that file has changed. */
+        /** How often that file is checked for changes. */
         @WithDefault("5s")
         Duration reload();
     }
 
     /** The bridge between MQTT and Kafka. */
     interface Edge {
-        /** Absent: made once and kept in the data folder. */
+        /** Absent: made once and kept in the data directory. */
         Optional<String> id();
 
         /** How long a PUBACK may wait for Kafka; then the client is disconnected. */
@@ -202,30 +202,30 @@ public interface StackSettings {
         @WithDefault("15s")
         Duration subscribeTimeout();
 
-        /** After so long without a heartbeat an edge is gone, and a resolver removes what it left. */
+        /** After so long without a heartbeat an edge's lease expires, and a resolver removes its state. */
         @WithDefault("1h")
         Duration expiry();
 
-        /** Deliveries of QoS 1 and 2 that a client whose session is kept may have waiting. */
+        /** Deliveries of QoS 1 and 2 that may be queued for a persistent session. */
         @WithDefault("100000")
         int queueMessages();
 
-        /** Bytes of deliveries that a client may have waiting, of QoS 0 and of the others. */
+        /** Bytes of deliveries that may be queued for a client, of QoS 0 and of the others. */
         @WithDefault("67108864")
         long queueBytes();
 
         /**
-         * Where sessions are kept: bytes of deliveries of QoS 1 and 2, of all clients together, that may wait for the
-         * broker to take them; beyond that the edge reads no more.
+         * With persistent sessions: bytes of deliveries of QoS 1 and 2, of all clients together, that may be buffered for
+         * the broker. Beyond that the edge applies backpressure: it stops consuming.
          */
         @WithDefault("268435456")
         long backpressureBytes();
 
-        /** What is dropped where a client has no room for more. */
+        /** What is dropped when a client's queue is full. */
         @WithDefault("discard-new")
         QueueStrategy queueStrategy();
 
-        /** What happens to a connected client for which more waits than it has room for. */
+        /** What happens to a connected client whose queue overflows. */
         @WithDefault("drop")
         SlowClients slowClients();
 
@@ -246,19 +246,19 @@ public interface StackSettings {
         boolean strictEntities();
     }
 
-    /** What edges carry to each other besides publications about entities. */
+    /** Messages without entity that are bridged between edges. */
     interface Bridge {
         /** Topic filters; absent: nothing. */
         Optional<List<String>> topics();
     }
 
-    /** What is dropped when more comes for a client than may wait. */
+    /** What is dropped when a client's queue is full. */
     enum QueueStrategy {
         DISCARD_NEW,
         DISCARD_OLDEST
     }
 
-    /** What becomes of a client that does not keep up. */
+    /** The policy for slow consumers. */
     enum SlowClients {
         DROP,
         DISCONNECT
@@ -293,7 +293,7 @@ public interface StackSettings {
         @WithDefault("30s")
         Duration maxTime();
 
-        /** How long the entities of a neighborhood that nobody wants any more stay with the router. */
+        /** How long the entities of a neighborhood without subscribers stay with the router. */
         @WithDefault("60s")
         Duration linger();
     }
@@ -345,7 +345,7 @@ public interface StackSettings {
         Postgis postgis();
     }
 
-    /** Where the process answers about itself: metrics and health. */
+    /** Where the process serves metrics and health. */
     interface Http {
         @WithDefault("127.0.0.1")
         String host();

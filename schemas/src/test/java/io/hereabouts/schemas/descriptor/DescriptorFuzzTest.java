@@ -31,7 +31,7 @@ class DescriptorFuzzTest {
 
     private final DescriptorParser parser = new DescriptorParser(DescriptorLimits.DEFAULT);
     /** A canonical text may be longer than what was sent. */
-    private final DescriptorParser patient = new DescriptorParser(new DescriptorLimits(1 << 20, 8, 1_000, 100, 16));
+    private final DescriptorParser lenient = new DescriptorParser(new DescriptorLimits(1 << 20, 8, 1_000, 100, 16));
 
     private final ObjectMapper json = new ObjectMapper();
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -40,7 +40,7 @@ class DescriptorFuzzTest {
     private long largest;
 
     @Test
-    void shouldTakeOrRefuseWhateverIsSent() {
+    void shouldAcceptOrRefuseWhateverIsSent() {
         fuzz(1, TEXTS);
         System.out.printf(
                 Locale.ROOT,
@@ -53,7 +53,7 @@ class DescriptorFuzzTest {
     }
 
     @Test
-    void shouldTakeOrRefuseWhateverIsSentForNewSeed() {
+    void shouldAcceptOrRefuseWhateverIsSentForNewSeed() {
         long seed = new Random().nextLong();
         System.out.println("DescriptorFuzzTest random seed " + seed);
         fuzz(seed, 1_000);
@@ -88,7 +88,7 @@ class DescriptorFuzzTest {
     private void lookAtTaken(NeighborhoodDescriptor descriptor) {
         byte[] sent = descriptor.canonicalText().getBytes(StandardCharsets.UTF_8);
         try {
-            NeighborhoodDescriptor again = patient.parse(new String(sent, StandardCharsets.UTF_8));
+            NeighborhoodDescriptor again = lenient.parse(new String(sent, StandardCharsets.UTF_8));
             assertThat(again).isEqualTo(descriptor);
             assertThat(again.id()).isEqualTo(descriptor.id());
         } catch (InvalidDescriptorException e) {

@@ -31,7 +31,7 @@ class DescriptorParserTest {
 
     @ParameterizedTest
     @MethodSource("good")
-    void shouldTakeAndGiveBackWhatItTook(String json) throws Exception {
+    void shouldRoundTripWhatItAccepts(String json) throws Exception {
         NeighborhoodDescriptor descriptor = parser.parse(json);
         NeighborhoodDescriptor again = parser.parse(descriptor.canonicalText());
         assertThat(again).isEqualTo(descriptor);
@@ -52,7 +52,7 @@ class DescriptorParserTest {
                 .doesNotContain("\n");
     }
 
-    /** Key order, white space, number form, order and repeats of set-like lists, case and prefix of relations. */
+    /** Key order, white space, number form, order and duplicates of set-like lists, case and prefix of relations. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -134,7 +134,7 @@ class DescriptorParserTest {
 
     /** A client's text must not be able to do more than be refused. */
     @Test
-    void shouldRefuseSpoiledTextWithNothingButARefusal() {
+    void shouldRefuseCorruptTextWithNothingButARefusal() {
         SplittableRandom random = new SplittableRandom(23);
         int refused = 0;
         for (int i = 0; i < 8_000; i++) {

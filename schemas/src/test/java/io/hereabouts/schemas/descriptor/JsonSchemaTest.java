@@ -43,7 +43,7 @@ class JsonSchemaTest {
 
     @ParameterizedTest
     @MethodSource("good")
-    void shouldTakeWhatTheParserTakes(String text) throws JsonProcessingException {
+    void shouldAcceptWhatTheParserAccepts(String text) throws JsonProcessingException {
         assertThat(schema.validate(json.readTree(text))).isEmpty();
     }
 

@@ -20,7 +20,7 @@ class EdgeRegistryTest {
     private static final EdgeId EDGE = EdgeId.of("x");
     private static final EdgeId OTHER = EdgeId.of("x.other");
 
-    private final EdgeRegistry register = new EdgeRegistry();
+    private final EdgeRegistry registry = new EdgeRegistry();
     private long offset;
 
     @Test
@@ -29,11 +29,11 @@ class EdgeRegistryTest {
         heartbeat(EDGE, "two", 120);
         heartbeat(OTHER, "one", 130);
 
-        assertThat(register.lease(EDGE)).isEqualTo(new Lease("two", "host-two", 2, 3, 1, 120));
+        assertThat(registry.lease(EDGE)).isEqualTo(new Lease("two", "host-two", 2, 3, 1, 120));
         assertThat(read(150, Keys.lease(EDGE), null)).contains(new EdgeEvent(EDGE, EdgeEvent.Kind.LEASE_DELETED));
-        assertThat(register.lease(EDGE)).isNull();
-        assertThat(register.lease(OTHER)).isEqualTo(new Lease("one", "host-one", 2, 3, 2, 130));
-        assertThat(register.end()).isEqualTo(4);
+        assertThat(registry.lease(EDGE)).isNull();
+        assertThat(registry.lease(OTHER)).isEqualTo(new Lease("one", "host-one", 2, 3, 2, 130));
+        assertThat(registry.end()).isEqualTo(4);
     }
 
     /** A heartbeat that a host dated into the next century is as old as Kafka says. */
@@ -42,28 +42,28 @@ class EdgeRegistryTest {
         heartbeat(EDGE, "one", 1_000);
         heartbeat(OTHER, "one", 5_050);
 
-        assertThat(register.expired(Duration.ofMillis(4_051))).isEmpty();
-        assertThat(register.expired(Duration.ofMillis(4_050))).containsExactly(EDGE);
+        assertThat(registry.expired(Duration.ofMillis(4_051))).isEmpty();
+        assertThat(registry.expired(Duration.ofMillis(4_050))).containsExactly(EDGE);
         read(9_100, Keys.probe(), null);
-        assertThat(register.expired(Duration.ofMillis(4_050))).containsExactlyInAnyOrder(EDGE, OTHER);
+        assertThat(registry.expired(Duration.ofMillis(4_050))).containsExactlyInAnyOrder(EDGE, OTHER);
         heartbeat(EDGE, "one", 9_500);
-        assertThat(register.expired(Duration.ofMillis(4_050))).containsExactly(OTHER);
+        assertThat(registry.expired(Duration.ofMillis(4_050))).containsExactly(OTHER);
     }
 
     @Test
     void shouldKnowWhichRemovalsAreUnderWay() {
         assertThat(remove(EDGE, "WITHDRAWING")).contains(new EdgeEvent(EDGE, EdgeEvent.Kind.REMOVAL));
-        assertThat(register.removal(EDGE)).isEqualTo(new Removal(RemovalPhase.WITHDRAWING, "h", 0, 7));
+        assertThat(registry.removal(EDGE)).isEqualTo(new Removal(RemovalPhase.WITHDRAWING, "h", 0, 7));
         remove(EDGE, "DELETING");
-        assertThat(register.removals()).containsExactly(EDGE);
+        assertThat(registry.removals()).containsExactly(EDGE);
         read(8, Keys.edgeRemoval(EDGE), null);
 
-        assertThat(register.removals()).isEmpty();
-        assertThat(register.lease(EDGE)).isNull();
+        assertThat(registry.removals()).isEmpty();
+        assertThat(registry.lease(EDGE)).isNull();
     }
 
     @Test
-    void shouldTellQuestionsFromHeartbeatsAndSkipWhatIsNeither() {
+    void shouldDistinguishPingsFromHeartbeatsAndSkipWhatIsNeither() {
         assertThat(read(1, Keys.leasePing(OTHER), null)).contains(new EdgeEvent(OTHER, EdgeEvent.Kind.PING));
         assertThat(read(1, Keys.probe(), null)).isEmpty();
         assertThat(read(1, Keys.lease(EDGE), new byte[] {1, 2})).isEmpty();
@@ -71,8 +71,8 @@ class EdgeRegistryTest {
         assertThat(remove(EDGE, "UNHEARD_OF")).isEmpty();
         assertThat(read(1, "no edge id!".getBytes(StandardCharsets.UTF_8), null))
                 .isEmpty();
-        assertThat(register.hasLeases()).isFalse();
-        assertThat(register.removals()).isEmpty();
+        assertThat(registry.hasLeases()).isFalse();
+        assertThat(registry.removals()).isEmpty();
     }
 
     private Optional<EdgeEvent> remove(EdgeId edge, String phase) {
@@ -88,6 +88,6 @@ class EdgeRegistryTest {
     }
 
     private Optional<EdgeEvent> read(long at, byte[] key, byte @Nullable [] value) {
-        return register.read(offset++, at, key, value);
+        return registry.read(offset++, at, key, value);
     }
 }

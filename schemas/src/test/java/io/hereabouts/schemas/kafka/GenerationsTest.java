@@ -17,7 +17,7 @@ class GenerationsTest {
     private static final Generation SECOND = new Generation(2, 20);
 
     @Test
-    void shouldGrowStepByStepAndSayWherePublicationsGo() throws Exception {
+    void shouldExpandStepByStepAndSayWherePublicationsGo() throws Exception {
         Generations only = Generations.only(FIRST);
         Generations preparing = only.preparing(20);
         Generations switched = preparing.switched();
@@ -34,11 +34,11 @@ class GenerationsTest {
     }
 
     @Test
-    void shouldNotUseTheNumberOfAGenerationThatWasTakenBackAgain() {
-        Generations takenBack = Generations.only(FIRST).preparing(20).aborted();
+    void shouldNotUseTheNumberOfAGenerationThatWasAbortedAgain() {
+        Generations aborted = Generations.only(FIRST).preparing(20).aborted();
 
-        assertThat(takenBack.all()).containsExactly(FIRST);
-        assertThat(takenBack.preparing(20).next()).contains(new Generation(3, 20));
+        assertThat(aborted.all()).containsExactly(FIRST);
+        assertThat(aborted.preparing(20).next()).contains(new Generation(3, 20));
     }
 
     @Test

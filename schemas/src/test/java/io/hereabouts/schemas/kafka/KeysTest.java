@@ -25,7 +25,7 @@ class KeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a/b", "|", "||", "a|b/+/|c", "|/#", "#", "I|x", "*|a|e", "ü|😀", "!probe"})
-    void shouldGiveBackInterestsWhateverTheTopicFilter(String filter) throws Exception {
+    void shouldRoundTripInterestsWhateverTheTopicFilter(String filter) throws Exception {
         for (NeighborhoodId neighborhood : new NeighborhoodId[] {SOME, NeighborhoodId.EVERYWHERE}) {
             Interest interest = new Interest(neighborhood, TopicFilter.parse(filter), EdgeId.of("edge-1.a_B"));
             assertThat(Keys.parseInterest(Keys.interest(interest))).isEqualTo(interest);
@@ -61,16 +61,16 @@ class KeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"$share/g/a/b", "$share/a|b/|/#", "$share/$share/$share/x/y"})
-    void shouldGiveBackWhatIsShared(String filter) throws Exception {
+    void shouldRoundTripWhatIsShared(String filter) throws Exception {
         SubscribedFilter shared = SubscribedFilter.parse(filter);
         Interest interest = new Interest(SOME, shared.topicFilter(), shared.share(), EdgeId.of("e"));
         assertThat(Keys.interest(interest)).asString(StandardCharsets.UTF_8).isEqualTo(SOME + "|" + filter + "|e");
         assertThat(Keys.parseInterest(Keys.interest(interest))).isEqualTo(interest);
         assertThat(Keys.parseFilterInterest(Keys.filterInterest(interest))).isEqualTo(interest);
 
-        RerouteHeader handedOn = new RerouteHeader(interest, 3);
-        Headers headers = new RecordHeaders().add(RerouteHeader.HEADER, handedOn.bytes());
-        assertThat(RerouteHeader.of(headers)).contains(handedOn);
+        RerouteHeader rerouted = new RerouteHeader(interest, 3);
+        Headers headers = new RecordHeaders().add(RerouteHeader.HEADER, rerouted.bytes());
+        assertThat(RerouteHeader.of(headers)).contains(rerouted);
         assertThat(RerouteHeader.hopsIn(headers)).isEqualTo(3);
         assertThat(RerouteHeader.hopsIn(new RecordHeaders())).isZero();
     }
@@ -87,7 +87,7 @@ class KeysTest {
     }
 
     @Test
-    void shouldGiveBackSlices() throws Exception {
+    void shouldRoundTripSlices() throws Exception {
         byte[] key = Keys.slice(SOME);
         assertThat(Keys.parseSlice(key)).isEqualTo(SOME);
         assertThat(Keys.isSlice(key)).isTrue();
@@ -95,7 +95,7 @@ class KeysTest {
     }
 
     @Test
-    void shouldTellProbesAndOwners() {
+    void shouldRecognizeProbesAndOwners() {
         assertThat(Keys.isProbe(Keys.probe())).isTrue();
         assertThat(Keys.isProbe(null)).isFalse();
         assertThat(Keys.isOwner(Keys.owner())).isTrue();

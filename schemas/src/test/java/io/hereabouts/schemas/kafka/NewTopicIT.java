@@ -88,7 +88,7 @@ class NewTopicIT {
         }
     }
 
-    /** As ours are, but less patient. */
+    /** As ours are, but with shorter timeouts. */
     private static KafkaProducer<byte[], byte[]> producer(KafkaConnection kafka) {
         Map<String, Object> settings = kafka.producer("new-topic");
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);

@@ -34,7 +34,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 final class NewTopicProxy implements AutoCloseable {
 
     private static final byte[] HOST = "localhost".getBytes(StandardCharsets.UTF_8);
-    private static final long PATIENCE_MS = 1_000;
+    private static final long TIMEOUT_MS = 1_000;
 
     private final int broker;
     private final ServerSocket server;
@@ -123,7 +123,7 @@ final class NewTopicProxy implements AutoCloseable {
         /** Answers come in the order of requests, so nothing is passed on before the first one is answered. */
         private List<byte[]> untilNextProduce(DataInputStream in) throws IOException {
             List<byte[]> held = new ArrayList<>();
-            client.setSoTimeout((int) PATIENCE_MS);
+            client.setSoTimeout((int) TIMEOUT_MS);
             try {
                 do {
                     held.add(frame(in));

@@ -35,18 +35,18 @@ class PerGenerationIT {
     }
 
     @Test
-    void shouldBeWellWhileThePartOfAGenerationThatIsGoneCloses() throws Exception {
+    void shouldBeHealthyWhileThePartOfAGenerationThatIsGoneCloses() throws Exception {
         Closing first = new Closing();
         Closing second = new Closing();
         second.mayEnd.complete(null);
         try (TestKafka broker = TestKafka.shared()) {
             TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 2, (short) 1, Duration.ofDays(1));
-            Generations growing = Generations.only(topics.generation()).preparing(3);
+            Generations expanding = Generations.only(topics.generation()).preparing(3);
             KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
             try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
                 admin.create(topics.fixed());
             }
-            GenerationsTopic.write(kafka, topics, growing);
+            GenerationsTopic.write(kafka, topics, expanding);
             try (PerGeneration<Closing> parts = PerGeneration.start("test", kafka, topics, new PerGeneration.Parts<>() {
                 @Override
                 public Closing start(Generation generation, boolean isCurrent) {
@@ -56,7 +56,7 @@ class PerGenerationIT {
                 @Override
                 public void becomeCurrent(Closing part) {}
             })) {
-                GenerationsTopic.write(kafka, topics, growing.switched().completed());
+                GenerationsTopic.write(kafka, topics, expanding.switched().completed());
                 first.closes.get(20, TimeUnit.SECONDS);
                 Optional<String> dead = parts.dead();
                 List<String> notReady = parts.notReady();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RecordHeadersTest {
 
     @Test
-    void shouldStampATombstoneWithEightBytesBigEndian() {
+    void shouldWriteEpochAndVersionAsEightBytesBigEndian() {
         Headers headers = new RecordHeaders();
         EpochVersionHeaders.headers(0x0102, Long.MAX_VALUE).forEach(headers::add);
 
@@ -24,7 +24,7 @@ class RecordHeadersTest {
     }
 
     @Test
-    void shouldFindNoStampWhereThereIsNone() {
+    void shouldFindNoEpochOrVersionWithoutValidHeaders() {
         assertThat(EpochVersionHeaders.epoch(new RecordHeaders())).isEmpty();
         assertThat(EpochVersionHeaders.epoch(new RecordHeaders().add("epoch", null)))
                 .isEmpty();
@@ -52,7 +52,7 @@ class RecordHeadersTest {
     }
 
     @Test
-    void shouldLeaveOutWhatKafkaWouldNotTakeAsADeadLetter() {
+    void shouldOmitWhatIsTooLargeAsADeadLetter() {
         byte[] whole = new byte[16 << 20];
         ConsumerRecord<byte[], byte[]> fits = new ConsumerRecord<>("source", 3, 17, null, whole);
         assertThat(DeadLetters.record("dead", fits, "undecodable", null).value())

@@ -1,6 +1,5 @@
 package io.hereabouts.schemas.kafka;
 
-import org.apache.kafka.clients.admin.NewTopic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,12 +10,12 @@ import io.hereabouts.testkit.kafka.TestKafka;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -25,8 +24,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,23 +32,14 @@ class TopicFollowerIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private static TestKafka broker;
-    private static KafkaConnection kafka;
+    @AutoClose
+    private final TestKafka broker = TestKafka.shared();
 
-    private final String topic = "follower-" + UUID.randomUUID();
+    private final KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+
+    private final String topic = broker.prefix() + "followed";
     private final List<String> seen = new CopyOnWriteArrayList<>();
     private final List<RuntimeException> errors = new CopyOnWriteArrayList<>();
-
-    @BeforeAll
-    static void startKafka() {
-        broker = TestKafka.start();
-        kafka = KafkaConnection.to(broker.bootstrapServers());
-    }
-
-    @AfterAll
-    static void stopKafka() {
-        broker.close();
-    }
 
     /** The new topic has a probe at offset 0. */
     @BeforeEach
@@ -77,7 +66,8 @@ class TopicFollowerIT {
         Map<String, Object> oneByOne = kafka.consumer("test");
         oneByOne.put("max.poll.records", 1);
 
-        try (TopicFollower follower = TopicFollower.of(TopicReader.open(oneByOne).assign(topic), this::see)) {
+        try (TopicFollower follower =
+                TopicFollower.of(TopicReader.open(oneByOne).assign(topic), this::see)) {
             CompletableFuture<List<String>> atEnd = follower.readToEnd().thenApply(done -> List.copyOf(seen));
             follower.start();
 
@@ -124,7 +114,9 @@ class TopicFollowerIT {
         reader.consumer().seek(partition, 0);
         try (Admin admin = Admin.create(kafka.base("test"));
                 TopicFollower follower = follower(reader, TIMEOUT)) {
-            admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(2))).all().get();
+            admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
             follower.start();
 
             assertThat(follower.readToEnd()).succeedsWithin(TIMEOUT);
@@ -145,7 +137,9 @@ class TopicFollowerIT {
 
             // without a probe, so that the answers to fetches are empty
             try (Admin admin = Admin.create(kafka.base("test"))) {
-                admin.createTopics(List.of(new NewTopic(late, 1, (short) 1))).all().get();
+                admin.createTopics(List.of(new NewTopic(late, 1, (short) 1)))
+                        .all()
+                        .get();
             }
 
             await().atMost(TIMEOUT).until(() -> follower.notReady().isEmpty());
@@ -205,8 +199,6 @@ class TopicFollowerIT {
             default -> seen.add(key);
         }
     }
-
-    
 
     private void write(@Nullable String... keys) throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Who is not let into Kafka is told so. */
+/** A failed authentication at Kafka is reported as such. */
 class WrongPasswordIT {
 
     private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
@@ -36,9 +36,9 @@ class WrongPasswordIT {
 
     @Test
     void shouldSayWhatIsWaitedFor() {
-        assertThatThrownBy(() -> TopicWait.await(kafka, TOPICS, Duration.ZERO, obstacle -> {}))
+        assertThatThrownBy(() -> TopicWait.await(kafka, TOPICS, Duration.ZERO, waitingFor -> {}))
                 .isInstanceOf(TimeoutException.class)
-                .hasMessageContaining("does not let us in: ");
+                .hasMessageContaining("refused authentication: ");
     }
 
     @Test

@@ -72,7 +72,7 @@ class OpsEndpointTest {
     }
 
     @Test
-    void shouldAskAnewEachTime() throws Exception {
+    void shouldCheckAgainEachTime() throws Exception {
         Scripted router = new Scripted();
         health.watch("world", new Scripted());
         health.watch("router", router);
@@ -120,7 +120,7 @@ class OpsEndpointTest {
             HttpResponse<String> answer = get(endpoint, "/health/ready");
 
             assertThat(answer.statusCode()).isEqualTo(503);
-            assertThat(answer.body()).contains("does not say within 1000 ms", "a bug");
+            assertThat(answer.body()).contains("timed out after 1000 ms", "a bug");
             assertThat(get(endpoint, "/health/live").statusCode()).isEqualTo(200);
         } finally {
             never.countDown();
@@ -148,7 +148,7 @@ class OpsEndpointTest {
     }
 
     @Test
-    void shouldTellOfSingleThings() throws Exception {
+    void shouldServeLookups() throws Exception {
         try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
             assertThat(get(endpoint, "/clients?id=a").statusCode()).isEqualTo(404);
             endpoint.lookUp(

@@ -16,7 +16,7 @@ class EntityRecordsTest {
     private final List<PhysicalEntity> city = SeededCity.generate(5, 3).entities();
 
     @Test
-    void shouldGiveBackACity() throws Exception {
+    void shouldRoundTripACity() throws Exception {
         for (PhysicalEntity entity : city) {
             byte[] bytes = Framing.encode(EntityRecords.toRecord(entity, 42));
             Entity record = Framing.decode(bytes, Entity.class);
@@ -42,7 +42,7 @@ class EntityRecordsTest {
     }
 
     @Test
-    void shouldAnswerSpoiledGeometryWithNothingButUndecodable() {
+    void shouldAnswerCorruptGeometryWithNothingButUndecodable() {
         SplittableRandom random = new SplittableRandom(6);
         for (int i = 0; i < 20_000; i++) {
             Entity good = EntityRecords.toRecord(city.get(random.nextInt(city.size())), 1);

@@ -21,7 +21,7 @@ class FramingTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void shouldGiveBackWhatItWasGiven(int kind) throws Exception {
+    void shouldRoundTripEveryRecord(int kind) throws Exception {
         SplittableRandom random = new SplittableRandom(kind);
         for (int i = 0; i < 200; i++) {
             SpecificRecord record = Records.random(random, kind);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class SliceIdsTest {
 
     @Test
-    void shouldGiveBackRandomIdsSortedByTheirBytes() throws Exception {
+    void shouldRoundTripRandomIdsSortedByTheirBytes() throws Exception {
         SplittableRandom random = new SplittableRandom(31);
         for (int i = 0; i < 500; i++) {
             Set<String> ids = new HashSet<>();
@@ -37,7 +37,7 @@ class SliceIdsTest {
     }
 
     @Test
-    void shouldWriteRepeatsOnceTakeTheLongestIdsAndBeSmall() throws Exception {
+    void shouldWriteDuplicatesOnceTakeTheLongestIdsAndBeSmall() throws Exception {
         assertThat(texts(decode(SliceIds.encode(List.of("b", "a", "b")), 2))).containsExactly("a", "b");
         assertThat(decode(SliceIds.encode(List.of()), 0)).isEmpty();
         String longest = "z".repeat(256);

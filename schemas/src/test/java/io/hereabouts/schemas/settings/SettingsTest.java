@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SettingsTest {
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldHaveDefaults() throws Exception {
@@ -35,7 +35,7 @@ class SettingsTest {
     @Test
     void shouldPreferCommandLineToEnvironmentToFile() throws Exception {
         Path file = Files.writeString(
-                folder.resolve("hereabouts.properties"),
+                directory.resolve("hereabouts.properties"),
                 """
                 hereabouts.mqtt.port=1
                 hereabouts.topics.partitions=2
@@ -80,7 +80,7 @@ class SettingsTest {
 
     @Test
     void shouldNameAFileThatCannotBeRead() {
-        assertThatThrownBy(() -> Settings.load(Optional.of(folder.resolve("none")), Map.of(), Map.of()))
+        assertThatThrownBy(() -> Settings.load(Optional.of(directory.resolve("none")), Map.of(), Map.of()))
                 .isInstanceOf(InvalidSettingsException.class)
                 .hasMessageContaining("none: cannot be read");
     }
@@ -88,9 +88,9 @@ class SettingsTest {
     @Test
     void shouldReadSecretsFromFiles() throws Exception {
         Path kafka = Files.writeString(
-                folder.resolve("kafka.properties"),
+                directory.resolve("kafka.properties"),
                 "sasl.jaas.config=org.example.Login required password\\=\"${a:b}$1\";\nsecurity.protocol=SASL_SSL\n");
-        Path postgis = Files.writeString(folder.resolve("postgis"), "p${x}\n");
+        Path postgis = Files.writeString(directory.resolve("postgis"), "p${x}\n");
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
@@ -111,7 +111,7 @@ class SettingsTest {
 
     @Test
     void shouldTakeASecretFromOnePlaceOnly() throws Exception {
-        Path kafka = Files.writeString(folder.resolve("kafka.properties"), "client.rack=r2\n");
+        Path kafka = Files.writeString(directory.resolve("kafka.properties"), "client.rack=r2\n");
         StackSettings twice = Settings.load(
                 Optional.empty(),
                 Map.of(

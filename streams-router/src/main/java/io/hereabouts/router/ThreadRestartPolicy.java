@@ -6,11 +6,11 @@ import java.util.Deque;
 import org.apache.kafka.clients.consumer.InvalidOffsetException;
 
 /**
- * Decides what to do when a stream thread dies. It is replaced, because most causes pass. But if threads die again and
+ * Decides what to do when a stream thread dies. It is replaced, because most causes are transient. But if threads die again and
  * again, or a new one could do no better, the router gives up, so that something outside sees that it is down. Threads
  * that die at about the same time, each once, count as one death. Time is an argument. Not thread-safe.
  */
-final class ThreadDeaths {
+final class ThreadRestartPolicy {
 
     private static final int CAUSES = 3;
     private static final Duration WITHIN = Duration.ofMinutes(1);
@@ -23,7 +23,7 @@ final class ThreadDeaths {
 
     private int diedOfLast;
 
-    ThreadDeaths(int threads) {
+    ThreadRestartPolicy(int threads) {
         this.threads = threads;
     }
 

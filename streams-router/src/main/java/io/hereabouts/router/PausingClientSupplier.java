@@ -21,35 +21,35 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.streams.KafkaClientSupplier;
 
 /**
- * Supplies Kafka Streams with clients whose main consumer can hold back publications while it reads filters.
- * {@code KafkaStreams.pause} would hold back the filters as well, and with them what edges wait for. Thread-safe.
+ * Supplies Kafka Streams with clients whose main consumer can pause publications while it reads filters.
+ * {@code KafkaStreams.pause} would pause the filters as well, and with them what edges wait for. Thread-safe.
  */
-final class HeldPublications implements KafkaClientSupplier {
+final class PausingClientSupplier implements KafkaClientSupplier {
 
     private final String topic;
     private final LongConsumer lost;
     private final FilterLoads loads;
-    private volatile boolean held;
+    private volatile boolean paused;
 
     /**
      * @param lost takes how many publications Kafka had deleted before they were read
-     * @param loads is told which partitions come and go
+     * @param loads is notified of assignments and revocations
      */
-    HeldPublications(String topic, boolean held, LongConsumer lost, FilterLoads loads) {
+    PausingClientSupplier(String topic, boolean paused, LongConsumer lost, FilterLoads loads) {
         this.loads = loads;
         this.topic = topic;
-        this.held = held;
+        this.paused = paused;
         this.lost = lost;
     }
 
     /** Lets publications be read from now on, those that wait included. */
-    void release() {
-        held = false;
+    void resumePublications() {
+        paused = false;
     }
 
     @Override
     public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
-        return held ? new HoldingConsumer(config) : new MainConsumer(config);
+        return paused ? new PausingConsumer(config) : new MainConsumer(config);
     }
 
     @Override
@@ -76,7 +76,7 @@ final class HeldPublications implements KafkaClientSupplier {
         return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    /** Tells of partitions when the group has assigned them; a store learns of its own only when it is its turn. */
+    /** Reports partitions as soon as the group assigns them; a store learns of its own only when it is its turn. */
     private class MainConsumer extends SkippingConsumer {
 
         MainConsumer(Map<String, Object> config) {
@@ -90,14 +90,14 @@ final class HeldPublications implements KafkaClientSupplier {
     }
 
     /**
-     * Holds back publications until they are released, then resumes only the partitions that Kafka Streams wants to
+     * Pauses publications until {@link #resumePublications()}, then resumes only the partitions that Kafka Streams wants to
      * read: it pauses each partition until its task is loaded, and a thread that gets a record before that dies.
      */
-    private final class HoldingConsumer extends MainConsumer {
+    private final class PausingConsumer extends MainConsumer {
 
         private final Set<TopicPartition> wanted = new HashSet<>();
 
-        HoldingConsumer(Map<String, Object> config) {
+        PausingConsumer(Map<String, Object> config) {
             super(config);
         }
 
@@ -109,16 +109,16 @@ final class HeldPublications implements KafkaClientSupplier {
 
         @Override
         public void resume(Collection<TopicPartition> partitions) {
-            Map<Boolean, List<TopicPartition>> byHeld = partitions.stream()
+            Map<Boolean, List<TopicPartition>> byPaused = partitions.stream()
                     .collect(Collectors.partitioningBy(
-                            partition -> held && partition.topic().equals(topic)));
-            wanted.addAll(byHeld.get(true));
-            super.resume(byHeld.get(false));
+                            partition -> paused && partition.topic().equals(topic)));
+            wanted.addAll(byPaused.get(true));
+            super.resume(byPaused.get(false));
         }
 
         @Override
         public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
-            if (!held && !wanted.isEmpty()) {
+            if (!paused && !wanted.isEmpty()) {
                 wanted.retainAll(assignment());
                 super.resume(wanted);
                 wanted.clear();

@@ -14,17 +14,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives the group an offset in every partition before the router joins it. At the first start that is the beginning of
  * both topics: publications that wait are routed, and interests that wait are answered. Where publications were deleted
- * before they were routed, the router that gets the partition goes on by itself. Not thread-safe.
+ * before they were routed, the router that gets the partition resets the offset itself. Not thread-safe.
  */
-final class GroupStart {
+final class GroupOffsetInitializer {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupStart.class);
+    private static final Logger LOG = LoggerFactory.getLogger(GroupOffsetInitializer.class);
 
     private final Admin admin;
     private final RouterConfig config;
     private final GroupOffsets offsets;
 
-    GroupStart(Admin admin, RouterConfig config) {
+    GroupOffsetInitializer(Admin admin, RouterConfig config) {
         this.admin = admin;
         this.config = config;
         this.offsets = new GroupOffsets(admin, config);
@@ -32,7 +32,7 @@ final class GroupStart {
 
     /**
      * Commits offsets where {@link StartOffset} asks for it. Kafka allows that only while the group has no members; if
-     * it has some, they have done so or will soon be gone, and the question is asked again.
+     * it has some, they have done so or will soon be gone, and this retries.
      */
     void prepare() throws ExecutionException, InterruptedException {
         long deadline = System.nanoTime()
@@ -50,13 +50,13 @@ final class GroupStart {
                     start.move().ifPresent(to -> starts.put(partition, new OffsetAndMetadata(to))));
             try {
                 admin.alterConsumerGroupOffsets(config.group(), starts).all().get();
-                LOG.info("group {} begins at the start of {} partitions", config.group(), starts.size());
+                LOG.info("Group {} starts at the beginning of {} partitions", config.group(), starts.size());
                 return;
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof UnknownMemberIdException) || System.nanoTime() > deadline) {
                     throw e;
                 }
-                LOG.info("group {} has members; looking again whether they set its offsets", config.group());
+                LOG.info("Group {} has members; retrying until its offsets are set", config.group());
                 Thread.sleep(Duration.ofMillis(200).toMillis());
             }
         }

@@ -10,24 +10,24 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.errors.StreamsException;
 import org.junit.jupiter.api.Test;
 
-class ThreadDeathsTest {
+class ThreadRestartPolicyTest {
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private final Throwable cause = new StreamsException("broker went away");
 
-    private final ThreadDeaths deaths = new ThreadDeaths(1);
+    private final ThreadRestartPolicy restarts = new ThreadRestartPolicy(1);
 
     @Test
     void shouldReplaceAFewAndGiveUpWhenTheyRecur() {
-        assertThat(deaths.shouldReplace(cause, -SECOND)).isTrue();
-        assertThat(deaths.shouldReplace(cause, 0)).isTrue();
-        assertThat(deaths.shouldReplace(cause, SECOND)).isTrue();
-        assertThat(deaths.shouldReplace(cause, 2 * SECOND)).isFalse();
+        assertThat(restarts.shouldReplace(cause, -SECOND)).isTrue();
+        assertThat(restarts.shouldReplace(cause, 0)).isTrue();
+        assertThat(restarts.shouldReplace(cause, SECOND)).isTrue();
+        assertThat(restarts.shouldReplace(cause, 2 * SECOND)).isFalse();
     }
 
     @Test
     void shouldReplaceAllThreadsThatDieOfOneCause() {
-        ThreadDeaths ofMany = new ThreadDeaths(8);
+        ThreadRestartPolicy ofMany = new ThreadRestartPolicy(8);
         for (int death = 0; death < 3 * 8; death++) {
             assertThat(ofMany.shouldReplace(cause, death)).isTrue();
         }
@@ -36,24 +36,24 @@ class ThreadDeathsTest {
 
     @Test
     void shouldGiveUpWhenOneOfManyThreadsDiesAgainAndAgain() {
-        ThreadDeaths ofMany = new ThreadDeaths(256);
-        long deaths = IntStream.range(0, 60)
+        ThreadRestartPolicy ofMany = new ThreadRestartPolicy(256);
+        long restarts = IntStream.range(0, 60)
                 .takeWhile(second -> ofMany.shouldReplace(cause, second * SECOND))
                 .count();
-        assertThat(deaths).isBetween(3L, 40L);
+        assertThat(restarts).isBetween(3L, 40L);
     }
 
     @Test
     void shouldForgetDeathsOfLongAgo() {
         for (int i = 0; i < 20; i++) {
-            assertThat(deaths.shouldReplace(cause, i * 25L * SECOND)).isTrue();
+            assertThat(restarts.shouldReplace(cause, i * 25L * SECOND)).isTrue();
         }
     }
 
     @Test
     void shouldNotReplaceWhereAnotherThreadWouldDieOfTheSame() {
         Throwable gap = new StreamsException(new OffsetOutOfRangeException(Map.of(new TopicPartition("t", 0), 1L)));
-        assertThat(deaths.shouldReplace(gap, 0)).isFalse();
-        assertThat(deaths.shouldReplace(new OutOfMemoryError(), 0)).isFalse();
+        assertThat(restarts.shouldReplace(gap, 0)).isFalse();
+        assertThat(restarts.shouldReplace(new OutOfMemoryError(), 0)).isFalse();
     }
 }

@@ -3,17 +3,17 @@ package io.hereabouts.router;
 import java.util.function.ToLongFunction;
 
 /** The loader of production, with something in the way of each take-over, which a stream thread waits for. */
-record TroubledLoader(FilterLoader kafka, Trouble trouble) implements FilterLoader {
+record FaultyLoader(FilterLoader kafka, Fault fault) implements FilterLoader {
 
     /** What happens in place of a take-over. */
     @FunctionalInterface
-    interface Trouble {
+    interface Fault {
         /** @param takeOver does it, and returns the offset of the Owner record */
         long instead(int partition, ToLongFunction<RecordSink> takeOver, RecordSink sink);
     }
 
-    static Router.LoaderChoice by(Trouble trouble) {
-        return kafka -> new TroubledLoader(kafka, trouble);
+    static Router.LoaderDecorator by(Fault fault) {
+        return kafka -> new FaultyLoader(kafka, fault);
     }
 
     @Override
@@ -23,6 +23,6 @@ record TroubledLoader(FilterLoader kafka, Trouble trouble) implements FilterLoad
 
     @Override
     public long takeOver(int partition, String owner, long from, RecordSink sink) {
-        return trouble.instead(partition, into -> kafka.takeOver(partition, owner, from, into), sink);
+        return fault.instead(partition, into -> kafka.takeOver(partition, owner, from, into), sink);
     }
 }

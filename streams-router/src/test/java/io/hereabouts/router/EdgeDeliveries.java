@@ -17,9 +17,9 @@ import org.apache.avro.specific.SpecificRecord;
 
 /**
  * What an edge makes of the records of its Kafka topic: of each source partition it keeps the highest owner and drops
- * what comes under a lower one; then it drops deliveries it has seen; the rest counts. Single thread.
+ * what comes under a lower one; then it drops duplicates; the rest counts. Single thread.
  */
-final class EdgeBook {
+final class EdgeDeliveries {
 
     /** A delivery that counted. */
     record Received(String entity, String topic, String payload, Set<Long> handles, long owner, long offset) {}
@@ -30,16 +30,16 @@ final class EdgeBook {
     private final Set<String> seen = new HashSet<>();
     private final Map<String, Received> byPayload = new LinkedHashMap<>();
     private int appliedCount;
-    private int repeats;
+    private int duplicates;
     private int staleApplied;
     private int staleDeliveries;
 
-    EdgeBook() {
+    EdgeDeliveries() {
         this(true);
     }
 
     /** @param dropsLowerOwners false shows what happens without the rule */
-    EdgeBook(boolean dropsLowerOwners) {
+    EdgeDeliveries(boolean dropsLowerOwners) {
         this.dropsLowerOwners = dropsLowerOwners;
     }
 
@@ -73,7 +73,7 @@ final class EdgeBook {
             return;
         }
         if (!seen.add(d.getPartition() + "/" + d.getOffset())) {
-            repeats++;
+            duplicates++;
             return;
         }
         byte[] bytes = new byte[d.getPublication().remaining()];
@@ -108,8 +108,8 @@ final class EdgeBook {
         return appliedCount;
     }
 
-    int repeats() {
-        return repeats;
+    int duplicates() {
+        return duplicates;
     }
 
     int staleApplied() {

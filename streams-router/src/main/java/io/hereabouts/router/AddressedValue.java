@@ -3,12 +3,12 @@ package io.hereabouts.router;
 import org.apache.kafka.common.serialization.Serializer;
 
 /** A framed value and the Kafka topic it goes to: a processor tells a sink by it where to send. */
-final class Outgoing {
+final class AddressedValue {
 
     private final String topic;
     private final byte[] value;
 
-    Outgoing(String topic, byte[] value) {
+    AddressedValue(String topic, byte[] value) {
         this.topic = topic;
         this.value = value;
     }
@@ -18,7 +18,7 @@ final class Outgoing {
     }
 
     /** The value as it is. */
-    static Serializer<Outgoing> serializer() {
+    static Serializer<AddressedValue> serializer() {
         return (topic, outgoing) -> outgoing.value;
     }
 }

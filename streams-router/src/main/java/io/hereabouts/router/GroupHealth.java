@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Asks Kafka whether the router's group can go on. Thread-safe; an answer takes 2 s if Kafka gives none. */
-final class GroupProblems implements AutoCloseable {
+/** Asks Kafka whether the router's group can continue. Thread-safe; an answer takes 2 s if Kafka gives none. */
+final class GroupHealth implements AutoCloseable {
 
     private final Admin admin;
     private final GroupOffsets offsets;
     private final String servers;
 
-    GroupProblems(RouterConfig config) {
+    GroupHealth(RouterConfig config) {
         this.admin = Admin.create(KafkaPing.withShortTimeouts(config.kafka(), "hereabouts-router-health"));
         this.offsets = new GroupOffsets(admin, config);
         this.servers = config.kafka().bootstrapServers();
     }
 
     /** A line for each thing that is wrong now. */
-    List<String> now() {
+    List<String> problems() {
         try {
             return offsets.moves().entrySet().stream()
                     .filter(move -> move.getValue().lost() > 0)

@@ -1,11 +1,11 @@
 package io.hereabouts.router;
 
 /** The control: takes the partition over, but begins with an empty index and only follows the live records. */
-final class LoadSwitchedOff implements FilterLoader {
+final class DisabledLoader implements FilterLoader {
 
     private final FilterLoader kafka;
 
-    LoadSwitchedOff(FilterLoader kafka) {
+    DisabledLoader(FilterLoader kafka) {
         this.kafka = kafka;
     }
 

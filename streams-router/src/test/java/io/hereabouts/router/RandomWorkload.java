@@ -23,13 +23,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 
 /**
- * Neighborhoods that come, change and go, publications about their entities, and a book of what the edge must receive: a
+ * Neighborhoods that come, change and go, publications about their entities, and a record of what the edge must receive: a
  * neighborhood that was reported as applied before a publication was published must be on its delivery; one that the
  * entity was not in, or that had gone before the routers at work began, must not. Single thread.
  */
-final class Trial implements AutoCloseable {
+final class RandomWorkload implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String FILTER = "t/+";
 
     private static final class Place {
@@ -62,7 +62,7 @@ final class Trial implements AutoCloseable {
     private int replaced;
     private int removed;
 
-    Trial(KafkaConnection kafka, TopicCatalogue topics, long seed) throws Exception {
+    RandomWorkload(KafkaConnection kafka, TopicCatalogue topics, long seed) throws Exception {
         this.topics = topics;
         this.random = new Random(seed);
         try (TopicAdmin fixed = new TopicAdmin(kafka, topics)) {
@@ -111,7 +111,7 @@ final class Trial implements AutoCloseable {
         waiting().filter(e -> place.entities.contains(e.entity)).forEach(e -> e.may.add(place.id.handle()));
         resolver.neighborhood(place.id, place.entities);
         newest = resolver.interest(place.id, FILTER, "e1");
-        edge.awaitApplied(newest, PATIENCE);
+        edge.awaitApplied(newest, TIMEOUT);
     }
 
     private void linger(String entity, Place place) {
@@ -122,7 +122,7 @@ final class Trial implements AutoCloseable {
     /** What has been published and may not have been routed. */
     private Stream<Expected> waiting() {
         return expected.entrySet().stream()
-                .filter(e -> !edge.book().received().containsKey(e.getKey()))
+                .filter(e -> !edge.log().received().containsKey(e.getKey()))
                 .map(Map.Entry::getValue);
     }
 
@@ -189,8 +189,8 @@ final class Trial implements AutoCloseable {
     }
 
     /** Waits until all that was published has been routed and the edge has read it. */
-    void settle() {
-        Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(progress::hasRoutedAll);
+    void awaitRouted() {
+        Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(progress::hasRoutedAll);
         edge.catchUp();
     }
 
@@ -198,7 +198,7 @@ final class Trial implements AutoCloseable {
     List<String> missed() {
         List<String> missed = new ArrayList<>();
         expected.forEach((payload, e) -> {
-            EdgeBook.Received received = edge.book().received().get(payload);
+            EdgeDeliveries.Received received = edge.log().received().get(payload);
             Set<Long> handles = received == null ? Set.of() : received.handles();
             if (!handles.containsAll(e.must)) {
                 missed.add(payload + " " + e + " received " + received);
@@ -208,16 +208,16 @@ final class Trial implements AutoCloseable {
     }
 
     void assertNothingOutsideFilters() {
-        edge.book().received().forEach((payload, received) -> {
+        edge.log().received().forEach((payload, received) -> {
             Expected e = Objects.requireNonNull(expected.get(payload), payload);
             assertThat(e.may).as("%s %s", payload, e).containsAll(received.handles());
         });
     }
 
-    String figures() {
-        EdgeBook book = edge.book();
+    String stats() {
+        EdgeDeliveries log = edge.log();
         return String.format(
-                "killed before its offset was committed %d, after %d; publications %d, neighborhoods %d (+%d replaced, %d removed), missed %d, repeats dropped %d,"
+                "killed before its offset was committed %d, after %d; publications %d, neighborhoods %d (+%d replaced, %d removed), missed %d, duplicates dropped %d,"
                         + " stale deliveries dropped %d, stale applied dropped %d",
                 killsBeforeCommit,
                 killsAfterCommit,
@@ -226,9 +226,9 @@ final class Trial implements AutoCloseable {
                 replaced,
                 removed,
                 missed().size(),
-                book.repeats(),
-                book.staleDeliveries(),
-                book.staleApplied());
+                log.duplicates(),
+                log.staleDeliveries(),
+                log.staleApplied());
     }
 
     @Override
