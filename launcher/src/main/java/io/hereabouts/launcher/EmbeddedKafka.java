@@ -25,8 +25,8 @@ import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.MetadataVersion;
 
 /**
- * One Kafka broker that is its own controller (KRaft), in this process, on a loopback port, with its data in a directory
- * that survives it. For trying Hereabouts out and for tests: one copy of everything, no security.
+ * One Kafka broker that is its own controller (KRaft), in this process, on a loopback port, with its data in a
+ * directory that survives it. For trying Hereabouts out and for tests: one copy of everything, no security.
  */
 public final class EmbeddedKafka implements AutoCloseable {
 

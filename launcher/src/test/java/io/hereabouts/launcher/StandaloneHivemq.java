@@ -43,12 +43,11 @@ final class StandaloneHivemq implements AutoCloseable {
             "/org/yaml/",
             "/org/lz4/");
 
-    private final Path home;
     private final int port;
     private ChildProcess process;
 
-    private StandaloneHivemq(Path home, int port, ChildProcess process) {
-        this.home = home;
+    private StandaloneHivemq(int port, ChildProcess process) {
+
         this.port = port;
         this.process = process;
     }
@@ -79,7 +78,7 @@ final class StandaloneHivemq implements AutoCloseable {
                         + settings.entrySet().stream()
                                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                                 .collect(Collectors.joining("\n")));
-        return new StandaloneHivemq(home, port, run(home));
+        return new StandaloneHivemq(port, run(home));
     }
 
     /** Starts it again, as a supervisor would. */

@@ -21,6 +21,9 @@ interface EdgeTopics {
     /** Whether the edge is alive: it has a lease that was renewed lately. */
     boolean isAlive(EdgeId edge);
 
-    /** Makes the next {@link #checkExists} query Kafka again: a new owner must not rely on answers from before it loaded. */
+    /**
+     * Makes the next {@link #checkExists} query Kafka again: a new owner must not rely on answers from before it
+     * loaded.
+     */
     void clearNegativeCache();
 }

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the index of each partition that comes to a router. Kafka Streams initialises the stores of a thread one after the
- * other, and routes nothing meanwhile. So partitions are read in parallel from the moment that they are assigned, and a
- * store only waits for its own and takes it over. Thread-safe.
+ * Makes the index of each partition that comes to a router. Kafka Streams initialises the stores of a thread one after
+ * the other, and routes nothing meanwhile. So partitions are read in parallel from the moment that they are assigned,
+ * and a store only waits for its own and takes it over. Thread-safe.
  */
 final class FilterLoads implements AutoCloseable {
 
@@ -30,8 +30,8 @@ final class FilterLoads implements AutoCloseable {
     private static final long TOPIC_CACHE_BYTES = 4L << 20;
 
     /**
-     * Besides the stream threads. Few, because for a moment an index that is being read takes more than twice the heap that
-     * it keeps.
+     * Besides the stream threads. Few, because for a moment an index that is being read takes more than twice the heap
+     * that it keeps.
      */
     private static final int MAX_READERS = 4;
 

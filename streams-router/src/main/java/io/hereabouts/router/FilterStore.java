@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The filters of one partition, in memory and without changelog: {@link #init} loads the partition until beyond an Owner
- * record that it writes, so whatever any earlier owner reported as applied is in the index before the first
+ * The filters of one partition, in memory and without changelog: {@link #init} loads the partition until beyond an
+ * Owner record that it writes, so whatever any earlier owner reported as applied is in the index before the first
  * publication is routed, wherever the committed offsets stand.
  *
  * <p>An Owner record of another store after this one's own fences this store: another task loads or has loaded the
@@ -91,8 +91,8 @@ final class FilterStore implements StateStore {
     }
 
     /**
-     * Whether this store still has the partition long after it was fenced. Then the other Owner record came from a zombie,
-     * and this store has to load again, which writes a newer Owner record.
+     * Whether this store still has the partition long after it was fenced. Then the other Owner record came from a
+     * zombie, and this store has to load again, which writes a newer Owner record.
      *
      * @param now in milliseconds, by the same clock each time
      */

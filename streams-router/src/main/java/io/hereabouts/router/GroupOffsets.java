@@ -23,7 +23,9 @@ final class GroupOffsets {
         this.config = config;
     }
 
-    /** The partitions in which the group cannot continue from its committed offset, and where it has to begin instead. */
+    /**
+     * The partitions in which the group cannot continue from its committed offset, and where it has to begin instead.
+     */
     Map<TopicPartition, StartOffset> moves() throws ExecutionException, InterruptedException {
         List<TopicPartition> all = new ArrayList<>();
         for (int p = 0; p < config.topics().partitions(); p++) {

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Loads partitions of {@code filters} from Kafka, with one producer for all Owner records, and a consumer without group
- * for each thread that reads at the same time. Consumers are used again: to connect one takes longer than to read a small
- * partition. Thread-safe.
+ * for each thread that reads at the same time. Consumers are used again: to connect one takes longer than to read a
+ * small partition. Thread-safe.
  */
 final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
 
@@ -42,7 +42,9 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
     private static final int WARM_UP_OFFSETS = 2_000;
     private static final Duration POLL = Duration.ofMillis(100);
 
-    /** Nobody polls an idle consumer, so it does not notice that its broker is gone: the next request would time out. */
+    /**
+     * Nobody polls an idle consumer, so it does not notice that its broker is gone: the next request would time out.
+     */
     private static final Duration MAX_IDLE = Duration.ofSeconds(5);
 
     /** @param since as {@link System#nanoTime} */

@@ -90,8 +90,9 @@ final class PausingClientSupplier implements KafkaClientSupplier {
     }
 
     /**
-     * Pauses publications until {@link #resumePublications()}, then resumes only the partitions that Kafka Streams wants to
-     * read: it pauses each partition until its task is loaded, and a thread that gets a record before that dies.
+     * Pauses publications until {@link #resumePublications()}, then resumes only the partitions that Kafka Streams
+     * wants to read: it pauses each partition until its task is loaded, and a thread that gets a record before that
+     * dies.
      */
     private final class PausingConsumer extends MainConsumer {
 

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running router. Routers with the same application id share the partitions. Each partition has one owner at a time;
- * a router that learns too late that it is no longer the owner (a zombie) does no harm (see the decision record on Owner
- * records). Thread-safe.
+ * a router that learns too late that it is no longer the owner (a zombie) does no harm (see the decision record on
+ * Owner records). Thread-safe.
  */
 public final class Router implements PerGeneration.Part {
 
@@ -170,7 +170,8 @@ public final class Router implements PerGeneration.Part {
 
     /**
      * Not ready while partitions are assigned or loaded, while Kafka does not answer, while the group's offsets are
-     * behind what Kafka still has, and until the next start once publications were deleted before this router read them.
+     * behind what Kafka still has, and until the next start once publications were deleted before this router read
+     * them.
      */
     @Override
     public List<String> notReady() {

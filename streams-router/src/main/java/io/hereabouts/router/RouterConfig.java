@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a router runs. Immutable; all values that are out of range are reported together: by the name of their setting
- * if there is one, else by that in {@link Builder}.
+ * How a router runs. Immutable; all values that are out of range are reported together: by the name of their setting if
+ * there is one, else by that in {@link Builder}.
  *
  * @param kafka how to reach Kafka
  * @param topics names of the Kafka topics and their number of partitions
@@ -18,11 +18,13 @@ import java.util.Optional;
  * @param threads stream threads, 1 to 256
  * @param guarantee what happens to publications in flight when a router dies
  * @param commitInterval how often offsets are committed; bounds the duplicates after a crash
- * @param sessionTimeout how long Kafka waits for the heartbeat of a router before others take its partitions; at least 300 ms
+ * @param sessionTimeout how long Kafka waits for the heartbeat of a router before others take its partitions; at least
+ *     300 ms
  * @param transactionTimeout only with {@link Guarantee#EXACTLY_ONCE}: how long a killed router's transaction holds back
  *     what was written after it; longer than the commit interval
  * @param linger how long deliveries wait for others to share a request with
- * @param instanceId a stable name that lets a killed router keep its partitions if it is back within the session timeout
+ * @param instanceId a stable name that lets a killed router keep its partitions if it is back within the session
+ *     timeout
  * @param edgeCheckInterval how often the Kafka topics of interested edges are checked
  * @param edgeTimeout after how long without a heartbeat an edge gets nothing of a group that has other edges; at least
  *     1 s

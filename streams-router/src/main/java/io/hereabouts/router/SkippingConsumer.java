@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resets to the oldest publication when Kafka has deleted the next one, and counts what was lost. A reset
- * policy of Kafka Streams would count nothing. It would also leave the group's offset, the edges' routing watermark, where it was until something is published. One stream thread.
+ * Resets to the oldest publication when Kafka has deleted the next one, and counts what was lost. A reset policy of
+ * Kafka Streams would count nothing. It would also leave the group's offset, the edges' routing watermark, where it was
+ * until something is published. One stream thread.
  */
 class SkippingConsumer extends KafkaConsumer<byte[], byte[]> {
 

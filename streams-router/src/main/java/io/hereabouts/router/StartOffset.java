@@ -3,8 +3,8 @@ package io.hereabouts.router;
 import java.util.OptionalLong;
 
 /**
- * Where the group has to begin in one partition, decided before the router joins it: Kafka must never decorate by itself,
- * for it would silently skip what waits. A rule without state.
+ * Where the group has to begin in one partition, decided before the router joins it: Kafka must never decorate by
+ * itself, for it would silently skip what waits. A rule without state.
  *
  * @param move the offset to commit before the start; empty if what is committed can stay
  * @param lost records between what was committed and the first that Kafka still has

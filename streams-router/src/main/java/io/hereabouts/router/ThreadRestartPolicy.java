@@ -6,9 +6,9 @@ import java.util.Deque;
 import org.apache.kafka.clients.consumer.InvalidOffsetException;
 
 /**
- * Decides what to do when a stream thread dies. It is replaced, because most causes are transient. But if threads die again and
- * again, or a new one could do no better, the router gives up, so that something outside sees that it is down. Threads
- * that die at about the same time, each once, count as one death. Time is an argument. Not thread-safe.
+ * Decides what to do when a stream thread dies. It is replaced, because most causes are transient. But if threads die
+ * again and again, or a new one could do no better, the router gives up, so that something outside sees that it is
+ * down. Threads that die at about the same time, each once, count as one death. Time is an argument. Not thread-safe.
  */
 final class ThreadRestartPolicy {
 

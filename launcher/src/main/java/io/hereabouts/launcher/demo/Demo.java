@@ -77,7 +77,8 @@ public final class Demo {
     /**
      * Runs until {@code end} opens or the time is over, then prints the closing table.
      *
-     * @return true if all invariants hold: everything expected arrived once or was counted as dropped, nothing else came
+     * @return true if all invariants hold: everything expected arrived once or was counted as dropped, nothing else
+     *     came
      */
     public boolean run(Duration duration, CountDownLatch end) throws InterruptedException {
         subscribers.add(neighborhood("one-stage", city.oneStageDescriptor()));

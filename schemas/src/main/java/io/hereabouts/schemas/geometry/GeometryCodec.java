@@ -25,7 +25,8 @@ import org.locationtech.jts.io.WKTWriter;
 
 /**
  * Reads and writes geometries as WKT (OGC 06-103r4 §7) and GeoJSON (RFC 7946 §3.1), in lon/lat WGS 84. Readers take
- * untrusted input and check its syntax only: {@link io.hereabouts.model.entity.GeometryRules} decides validity. No state.
+ * untrusted input and check its syntax only: {@link io.hereabouts.model.entity.GeometryRules} decides validity. No
+ * state.
  */
 public final class GeometryCodec {
 

@@ -11,14 +11,15 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
- * Which generations there are, and which of them publications go to: what the only record of the Kafka topic
- * {@code generations} says. A partition expansion goes through {@link #preparing}, {@link #switched} and {@link #completed}, in this order.
- * Immutable.
+ * Which generations there are, and which of them publications go to: what the only record of the Kafka topic {@code
+ * generations} says. A partition expansion goes through {@link #preparing}, {@link #switched} and {@link #completed},
+ * in this order. Immutable.
  *
  * @param current the one that routers route
  * @param next the one that is being prepared
  * @param switching whether publications go to the next one
- * @param highest the highest number that a generation ever had. That of one which was aborted is not reused: records of its routers may still be on its way to an edge
+ * @param highest the highest number that a generation ever had. That of one which was aborted is not reused: records of
+ *     its routers may still be on its way to an edge
  */
 public record Generations(Generation current, Optional<Generation> next, boolean switching, int highest) {
 

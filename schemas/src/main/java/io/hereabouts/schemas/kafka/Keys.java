@@ -13,9 +13,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of records in our Kafka topics, as UTF-8 text. The key of an interest has three parts, separated by {@code |}:
- * neighborhood, topic filter, edge. Only the topic filter may contain that character itself, so the first and the last
- * one are the separators. A shared topic filter is written as it travels, {@code $share/<share name>/<topic filter>}.
+ * The keys of records in our Kafka topics, as UTF-8 text. The key of an interest has three parts, separated by {@code
+ * |}: neighborhood, topic filter, edge. Only the topic filter may contain that character itself, so the first and the
+ * last one are the separators. A shared topic filter is written as it travels, {@code $share/<share name>/<topic
+ * filter>}.
  */
 public final class Keys {
 

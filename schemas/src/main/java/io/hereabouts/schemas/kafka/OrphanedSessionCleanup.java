@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cleans up the sessions of an edge that is gone: publishes their wills and deletes their session claims. For whoever removes the edge, and for an edge that comes back. A will is removed once Kafka has
- * its publication; if the process is killed in between, the will is published once more, under the same
- * {@code publication-id}. For one thread.
+ * Cleans up the sessions of an edge that is gone: publishes their wills and deletes their session claims. For whoever
+ * removes the edge, and for an edge that comes back. A will is removed once Kafka has its publication; if the process
+ * is killed in between, the will is published once more, under the same {@code publication-id}. For one thread.
  */
 public final class OrphanedSessionCleanup {
 

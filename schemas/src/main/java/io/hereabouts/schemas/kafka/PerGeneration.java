@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one part for each generation that there is: starts one for a generation that is being prepared, notifies it when
- * its generation becomes the current one, and closes it when its generation is gone. Thread-safe.
+ * Keeps one part for each generation that there is: starts one for a generation that is being prepared, notifies it
+ * when its generation becomes the current one, and closes it when its generation is gone. Thread-safe.
  *
  * @param <P> what is kept
  */

@@ -6,7 +6,9 @@ public enum RemovalPhase {
      * Its lease, interests and subscriptions are being removed; a process that starts with its id waits, some seconds.
      */
     WITHDRAWING,
-    /** Resolvers and routers have yet to consume the tombstones. A process that starts now with its id ends the removal. */
+    /**
+     * Resolvers and routers have yet to consume the tombstones. A process that starts now with its id ends the removal.
+     */
     WAITING,
     /** Its Kafka topic is being deleted; a process that starts with its id waits, some seconds. */
     DELETING;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * {@link TopicReader} and continues where that stands; after {@link #start} only the follower's thread may use the
  * reader. The thread has the name of the reader's client id. Thread-safe.
  *
- * <p>A {@link KafkaException}, or ten seconds without an answer from Kafka, begins an outage: the follower retries, is
+ * <p>A {@link KafkaException}, or ten seconds without a successful fetch, begins an outage: the follower retries, is
  * not ready, and logs once when the outage begins and once when it ends. A position that is out of range is reset to
  * where the reader began. Any other exception is a bug: it is logged and the follower continues. An {@link Error} ends
  * the thread, and the follower is dead.
@@ -170,7 +170,7 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
     private void trackOutage() {
         Duration unanswered = reader.unansweredFor();
         if (unanswered.compareTo(outageAfter) > 0) {
-            beginOutage("no fetch response for " + outageAfter.toSeconds() + " s");
+            beginOutage("no successful fetch for " + outageAfter.toSeconds() + " s");
         } else if (unanswered.isZero() && outage != null) {
             LOG.info("{} reads {} again", thread.getName(), reader.topics());
             outage = null;

@@ -199,8 +199,9 @@ public final class TopicReader implements AutoCloseable {
         long begin = System.nanoTime();
         ConsumerRecords<byte[], byte[]> polled = consumer.poll(wait);
         // A poll does not fail while Kafka is down. A healthy broker answers even a fetch that finds nothing.
-        boolean answered =
-                !polled.isEmpty() || hasFetched() || consumer.paused().containsAll(consumer.assignment());
+        boolean answered = !polled.isEmpty()
+                || (hasFetched() && topicsExist())
+                || consumer.paused().containsAll(consumer.assignment());
         unansweredNanos = answered ? 0 : unansweredNanos + System.nanoTime() - begin;
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>(polled.count());
         for (ConsumerRecord<byte[], byte[]> record : polled) {
@@ -217,6 +218,19 @@ public final class TopicReader implements AutoCloseable {
         return fetches > before;
     }
 
+    /** Fetches of a deleted topic are answered, too, with errors. Looks into the consumer's cached metadata. */
+    private boolean topicsExist() {
+        try {
+            return consumer.assignment().stream()
+                    .map(TopicPartition::topic)
+                    .distinct()
+                    .noneMatch(topic ->
+                            consumer.partitionsFor(topic, Duration.ZERO).isEmpty());
+        } catch (TimeoutException notCached) {
+            return false;
+        }
+    }
+
     /** The consumer, for seeking, committing and metrics. Poll and close it only through this reader. */
     public KafkaConsumer<byte[], byte[]> consumer() {
         return consumer;
@@ -231,7 +245,7 @@ public final class TopicReader implements AutoCloseable {
         }
     }
 
-    /** The time spent polling since Kafka last answered a fetch. */
+    /** The time spent polling since the last successful fetch. */
     Duration unansweredFor() {
         return Duration.ofNanos(unansweredNanos);
     }

@@ -9,7 +9,9 @@ public interface HealthCheck {
     /** Liveness: why it can never do its work again in this process; empty as long as it can. Answers at once. */
     Optional<String> dead();
 
-    /** Readiness: why it does not do its work now, a line each; empty if it does. May ask others and take a few seconds. */
+    /**
+     * Readiness: why it does not do its work now, a line each; empty if it does. May ask others and take a few seconds.
+     */
     List<String> notReady();
 
     /** A check that is dead if any of these is, and not ready for all of their reasons. */

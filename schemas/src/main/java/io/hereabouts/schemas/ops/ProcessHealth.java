@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the health checks of all components of a process. It knows the names of all components from the start, so a process is not
- * ready before the last of them is. No answer is kept. Thread-safe.
+ * Runs the health checks of all components of a process. It knows the names of all components from the start, so a
+ * process is not ready before the last of them is. No answer is kept. Thread-safe.
  */
 public final class ProcessHealth {
 

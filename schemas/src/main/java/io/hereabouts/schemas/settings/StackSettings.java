@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Every setting of Hereabouts, with its default: what {@code docs/reference/configuration.md} lists. Read by {@link Settings}.
- * Durations are written {@code 500ms}, {@code 10s}, {@code 5m}, {@code 1h} or {@code 7d}.
+ * Every setting of Hereabouts, with its default: what {@code docs/reference/configuration.md} lists. Read by {@link
+ * Settings}. Durations are written {@code 500ms}, {@code 10s}, {@code 5m}, {@code 1h} or {@code 7d}.
  */
 @ConfigMapping(prefix = "hereabouts")
 public interface StackSettings {
@@ -215,8 +215,8 @@ public interface StackSettings {
         long queueBytes();
 
         /**
-         * With persistent sessions: bytes of deliveries of QoS 1 and 2, of all clients together, that may be buffered for
-         * the broker. Beyond that the edge applies backpressure: it stops consuming.
+         * With persistent sessions: bytes of deliveries of QoS 1 and 2, of all clients together, that may be buffered
+         * for the broker. Beyond that the edge applies backpressure: it stops consuming.
          */
         @WithDefault("268435456")
         long backpressureBytes();

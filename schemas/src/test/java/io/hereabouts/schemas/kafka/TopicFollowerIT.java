@@ -133,7 +133,7 @@ class TopicFollowerIT {
         try (TopicFollower follower = follower(reader, Duration.ofSeconds(1))) {
             follower.start();
             await().atMost(TIMEOUT).untilAsserted(() -> assertThat(follower.notReady())
-                    .containsExactly("test cannot read Kafka topic " + late + ": no fetch response for 1 s"));
+                    .containsExactly("test cannot read Kafka topic " + late + ": no successful fetch for 1 s"));
 
             // without a probe, so that the answers to fetches are empty
             try (Admin admin = Admin.create(kafka.base("test"))) {
