@@ -22,6 +22,7 @@ final class BruteForce {
 
     private final Map<String, Write> slices = new HashMap<>();
     private final Map<InterestKey, Write> interests = new HashMap<>();
+    private final Map<String, String[]> levels = new HashMap<>();
 
     void slice(String neighborhood, long epoch, long version, boolean removal, Set<String> ids) {
         put(slices, neighborhood, new Write(epoch, version, removal, ids));
@@ -39,10 +40,9 @@ final class BruteForce {
     /** Edge → matched neighborhoods. */
     Map<String, Set<String>> lookup(String entity, String topic) {
         Map<String, Set<String>> found = new TreeMap<>();
+        String[] name = levels(topic);
         interests.forEach((key, write) -> {
-            if (write.removal
-                    || key.filter.startsWith("$share/")
-                    || !matches(key.filter.split("/", -1), 0, topic.split("/", -1), 0)) {
+            if (write.removal || key.filter.startsWith("$share/") || !matches(levels(key.filter), 0, name, 0)) {
                 return;
             }
             Write slice = slices.get(key.neighborhood);
@@ -58,15 +58,13 @@ final class BruteForce {
     /** {@code neighborhood|$share/name/filter} → the edges of which one is to have the publication. */
     Map<String, Set<String>> groups(String entity, String topic) {
         Map<String, Set<String>> found = new TreeMap<>();
+        String[] name = levels(topic);
         interests.forEach((key, write) -> {
-            String[] parts = key.filter.split("/", 3);
+            if (write.removal || !key.filter.startsWith("$share/") || !matches(levels(key.filter), 0, name, 0)) {
+                return;
+            }
             Write slice = slices.get(key.neighborhood);
-            if (!write.removal
-                    && parts[0].equals("$share")
-                    && matches(parts[2].split("/", -1), 0, topic.split("/", -1), 0)
-                    && slice != null
-                    && !slice.removal
-                    && slice.ids.contains(entity)) {
+            if (slice != null && !slice.removal && slice.ids.contains(entity)) {
                 found.computeIfAbsent(key.neighborhood + "|" + key.filter, g -> new TreeSet<>())
                         .add(key.edge);
             }
@@ -79,6 +77,11 @@ final class BruteForce {
                 .filter(s -> !s.removal)
                 .mapToLong(s -> s.ids.size())
                 .sum();
+    }
+
+    /** The levels of a topic name or topic filter, without {@code $share/name/}. Cached: splitting is most of the time. */
+    private String[] levels(String text) {
+        return levels.computeIfAbsent(text, t -> (t.startsWith("$share/") ? t.split("/", 3)[2] : t).split("/", -1));
     }
 
     private static boolean matches(String[] filter, int f, String[] topic, int t) {
