@@ -10,6 +10,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
@@ -29,6 +30,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.locationtech.jts.geom.Coordinate;
@@ -45,6 +47,9 @@ class ChangingWorldIT {
     private static final String STATUS = "$hereabouts/neighborhoods/here";
     private static final int SWAPS = Integer.getInteger("hereabouts.world.swaps", 4);
     private static final int IN_FLIGHT = 50;
+
+    @AutoClose
+    private final TestKafka broker = TestKafka.shared();
 
     @TempDir
     Path directory;
@@ -71,7 +76,8 @@ class ChangingWorldIT {
     private void run(Map<String, String> world) throws Exception {
         Map<String, String> more = new HashMap<>(world);
         more.put("data", directory.toString());
-        more.put("kafka.port", "0");
+        more.put("kafka.bootstrap-servers", broker.bootstrapServers());
+        more.put("topics.prefix", broker.prefix());
         more.put("mqtt.port", "0");
         StackSettings settings = Settings.load(Optional.empty(), more, Map.of());
         EntityId first = EntityId.of("sensor/a");

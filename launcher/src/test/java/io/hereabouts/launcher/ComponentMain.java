@@ -1,6 +1,7 @@
 package io.hereabouts.launcher;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.process.ChildProcess;
@@ -19,19 +20,26 @@ final class ComponentMain {
     private ComponentMain() {}
 
     /**
-     * Starts an edge on Kafka topics with three partitions.
+     * Starts an edge on these Kafka topics.
      *
      * @param port 0 for any free one
      */
-    static ChildProcess edge(KafkaConnection kafka, String id, int port, Path data) {
+    static ChildProcess edge(KafkaConnection kafka, TopicCatalogue topics, String id, int port, Path data) {
         return start(
                 "edge",
                 Map.of(
-                        "kafka.bootstrap-servers", kafka.bootstrapServers(),
-                        "topics.partitions", "3",
-                        "mqtt.port", String.valueOf(port),
-                        "edge.id", id,
-                        "data", data.toString()));
+                        "kafka.bootstrap-servers",
+                        kafka.bootstrapServers(),
+                        "topics.prefix",
+                        topics.prefix(),
+                        "topics.partitions",
+                        String.valueOf(topics.partitions()),
+                        "mqtt.port",
+                        String.valueOf(port),
+                        "edge.id",
+                        id,
+                        "data",
+                        data.toString()));
     }
 
     /** Starts a component with these settings; its HTTP port is any free one if they name none. */

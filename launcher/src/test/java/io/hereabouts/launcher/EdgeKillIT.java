@@ -17,6 +17,7 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -46,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 class EdgeKillIT {
 
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
-    private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(3);
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int PER_SECOND = 500;
     private static final int KILLS = Integer.getInteger("hereabouts.edge.kills", 1);
@@ -59,22 +59,22 @@ class EdgeKillIT {
     Path directory;
 
     private final Started started = new Started();
-    private KafkaConnection kafka = KafkaConnection.to("unset:1");
+    private final TestKafka broker = started.add(TestKafka.shared());
+    private final KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+    private final TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 3, (short) 1, Duration.ofDays(1));
 
     @BeforeEach
     void startStack() throws Exception {
-        EmbeddedKafka broker = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
-        kafka = KafkaConnection.to(broker.bootstrapServers());
-        try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
-            admin.create(TOPICS.fixed());
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(topics.fixed());
         }
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         Router router =
-                started.add(Router.launch(RouterConfig.builder(kafka, TOPICS).build(), meters));
+                started.add(Router.launch(RouterConfig.builder(kafka, topics).build(), meters));
         router.awaitRunning(SOON);
         InMemoryWorld world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
         world.apply(ChangeSet.upsert(CITY.entities()));
-        started.add(Resolver.launch(ResolverConfig.withDefaults(kafka, TOPICS), world, meters));
+        started.add(Resolver.launch(ResolverConfig.withDefaults(kafka, topics), world, meters));
     }
 
     @AfterEach
@@ -117,7 +117,7 @@ class EdgeKillIT {
             victim.awaitReady();
         }
         await().atMost(SOON).untilAsserted(() -> assertThat(
-                        CompactedView.of(kafka, TOPICS.subscriptions()).keySet())
+                        CompactedView.of(kafka, topics.subscriptions()).keySet())
                 .as("sessions without Session Expiry end with their edge")
                 .noneMatch(key -> key.contains("clean"))
                 .anyMatch(key -> key.contains("offline")));
@@ -145,7 +145,7 @@ class EdgeKillIT {
     }
 
     private ChildProcess edge(String id, int port) {
-        return started.add(ComponentMain.edge(kafka, id, port, directory.resolve(id)));
+        return started.add(ComponentMain.edge(kafka, topics, id, port, directory.resolve(id)));
     }
 
     /** A client with a session that outlives its connections, and a subscription from before all kills. */

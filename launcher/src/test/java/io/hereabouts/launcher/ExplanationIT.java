@@ -15,55 +15,54 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
-import java.nio.file.Path;
+import io.hereabouts.testkit.kafka.TestKafka;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ExplanationIT {
 
-    private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
     private static final EdgeId EDGE = EdgeId.of("east");
 
     /** The edge believes that it is 1970. */
     private static final long WRONG_CLOCK = 0;
 
-    @TempDir
-    Path directory;
+    @AutoClose
+    private final TestKafka broker = TestKafka.shared();
+
+    private final TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 1, (short) 1, Duration.ofDays(1));
 
     @Test
     void shouldJudgeALeaseByKafkasTimestampAndTheRoutersTimeout() throws Exception {
-        try (EmbeddedKafka broker = EmbeddedKafka.launch(directory, 0)) {
-            KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
-            long renewedAt = subscribeAndRenew(kafka);
-            RouterConfig router = RouterConfig.builder(kafka, TOPICS)
-                    .edgeTimeout(Duration.ofMinutes(2))
-                    .build();
+        KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+        long renewedAt = subscribeAndRenew(kafka);
+        RouterConfig router = RouterConfig.builder(kafka, topics)
+                .edgeTimeout(Duration.ofMinutes(2))
+                .build();
 
-            assertThat(lease(router, renewedAt + 119_999))
-                    .isEqualTo(new Step(true, "edge east was last heard of 119 s ago"));
-            assertThat(lease(router, renewedAt + 120_000))
-                    .isEqualTo(new Step(false, "edge east was last heard of 120 s ago"));
-        }
+        assertThat(lease(router, renewedAt + 119_999))
+                .isEqualTo(new Step(true, "edge east was last heard of 119 s ago"));
+        assertThat(lease(router, renewedAt + 120_000))
+                .isEqualTo(new Step(false, "edge east was last heard of 120 s ago"));
     }
 
     /** When Kafka took the lease. */
-    private static long subscribeAndRenew(KafkaConnection kafka) throws Exception {
+    private long subscribeAndRenew(KafkaConnection kafka) throws Exception {
         Subscription plain = new Subscription(
                 EDGE.value(), "car", "a/#", "", NeighborhoodId.EVERYWHERE.value(), "", 1, false, false, 0, null);
-        EdgeLease lease = new EdgeLease("host", TOPICS.deliveries(EDGE), 1, WRONG_CLOCK, 1, "run");
-        try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS);
+        EdgeLease lease = new EdgeLease("host", topics.deliveries(EDGE), 1, WRONG_CLOCK, 1, "run");
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics);
                 KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {
-            admin.create(TOPICS.fixed());
+            admin.create(topics.fixed());
             producer.send(new ProducerRecord<>(
-                            TOPICS.subscriptions(), Keys.subscription(EDGE, "car", "a/#", ""), Framing.encode(plain)))
+                            topics.subscriptions(), Keys.subscription(EDGE, "car", "a/#", ""), Framing.encode(plain)))
                     .get();
-            return producer.send(new ProducerRecord<>(TOPICS.edges(), Keys.lease(EDGE), Framing.encode(lease)))
+            return producer.send(new ProducerRecord<>(topics.edges(), Keys.lease(EDGE), Framing.encode(lease)))
                     .get()
                     .timestamp();
         }

@@ -17,6 +17,7 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -42,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 class LostEdgeIT {
 
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
-    private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(3);
     private static final Duration SOON = Duration.ofMinutes(1);
 
     /** Shorter than the heartbeat: a live edge stays because it answers the probe. */
@@ -53,24 +53,24 @@ class LostEdgeIT {
 
     private final Started started = new Started();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private KafkaConnection kafka = KafkaConnection.to("unset:1");
+    private final TestKafka broker = started.add(TestKafka.shared());
+    private final KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+    private final TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 3, (short) 1, Duration.ofDays(1));
 
     @BeforeEach
     void startStack() throws Exception {
-        EmbeddedKafka broker = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
-        kafka = KafkaConnection.to(broker.bootstrapServers());
-        try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
-            admin.create(TOPICS.fixed());
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(topics.fixed());
         }
         Router router =
-                started.add(Router.launch(RouterConfig.builder(kafka, TOPICS).build(), meters));
+                started.add(Router.launch(RouterConfig.builder(kafka, topics).build(), meters));
         router.awaitRunning(SOON);
     }
 
     private void startResolver(Duration expiry) throws Exception {
         InMemoryWorld world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
         world.apply(ChangeSet.upsert(CITY.entities()));
-        started.add(Resolver.launch(ResolverConfig.withDefaults(kafka, TOPICS).withEdgeExpiry(expiry), world, meters));
+        started.add(Resolver.launch(ResolverConfig.withDefaults(kafka, topics).withEdgeExpiry(expiry), world, meters));
     }
 
     @AfterEach
@@ -87,7 +87,7 @@ class LostEdgeIT {
         Subscriber there = subscriber(stays);
         subscriber(gone);
         subscriber(paused);
-        assertThat(keys(TOPICS.interests())).hasSize(3);
+        assertThat(keys(topics.interests())).hasSize(3);
 
         gone.kill();
         paused.pause();
@@ -96,13 +96,13 @@ class LostEdgeIT {
                 .contains("edge 'stays' runs already on host " + host() + "; give each edge an edge.id of its own");
 
         await().atMost(SOON).until(() -> edges("removed") == 2);
-        assertThat(keys(TOPICS.interests())).singleElement(STRING).endsWith("|stays");
-        assertThat(keys(TOPICS.filters())).noneMatch(key -> key.endsWith("|gone") || key.endsWith("|paused"));
-        assertThat(keys(TOPICS.subscriptions())).singleElement(STRING).startsWith("stays\0");
-        assertThat(keys(TOPICS.edges())).containsExactly("stays");
-        try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
-            assertThat(admin.partitionsOf(TOPICS.deliveries(EdgeId.of("gone")))).isEmpty();
-            assertThat(admin.partitionsOf(TOPICS.deliveries(EdgeId.of("paused"))))
+        assertThat(keys(topics.interests())).singleElement(STRING).endsWith("|stays");
+        assertThat(keys(topics.filters())).noneMatch(key -> key.endsWith("|gone") || key.endsWith("|paused"));
+        assertThat(keys(topics.subscriptions())).singleElement(STRING).startsWith("stays\0");
+        assertThat(keys(topics.edges())).containsExactly("stays");
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            assertThat(admin.partitionsOf(topics.deliveries(EdgeId.of("gone")))).isEmpty();
+            assertThat(admin.partitionsOf(topics.deliveries(EdgeId.of("paused"))))
                     .isEmpty();
         }
         assertThat(edges("answered"))
@@ -116,12 +116,12 @@ class LostEdgeIT {
                 .isEqualTo("edge 'paused' has lost its lease: it was taken for gone: nothing was heard of it for"
                         + " edge.expiry, nor when it was asked");
         subscriber(again).assertGets("after the return");
-        assertThat(keys(TOPICS.interests())).hasSize(2).noneMatch(key -> key.endsWith("|paused"));
+        assertThat(keys(topics.interests())).hasSize(2).noneMatch(key -> key.endsWith("|paused"));
     }
 
     @Test
     void shouldLetAnotherProcessTakeTheIdOfAPausedEdge() throws Exception {
-        startResolver(ResolverConfig.withDefaults(kafka, TOPICS).edgeExpiry());
+        startResolver(ResolverConfig.withDefaults(kafka, topics).edgeExpiry());
         ChildProcess first = start("same");
         subscriber(first).assertGets("by the first");
 
@@ -143,7 +143,7 @@ class LostEdgeIT {
     }
 
     private ChildProcess start(String id, String data) {
-        return started.add(ComponentMain.edge(kafka, id, 0, directory.resolve(data)));
+        return started.add(ComponentMain.edge(kafka, topics, id, 0, directory.resolve(data)));
     }
 
     private double edges(String outcome) {

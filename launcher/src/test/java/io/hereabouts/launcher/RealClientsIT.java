@@ -13,6 +13,7 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.oracle.Expected;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
@@ -36,6 +37,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -63,12 +65,25 @@ class RealClientsIT {
     @TempDir
     Path directory;
 
+    @AutoClose
+    private final TestKafka broker = TestKafka.shared();
+
     private EmbeddedStack stack;
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
         StackSettings settings = Settings.load(
-                Optional.empty(), Map.of("data", data.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
+                Optional.empty(),
+                Map.of(
+                        "data",
+                        data.toString(),
+                        "kafka.bootstrap-servers",
+                        broker.bootstrapServers(),
+                        "topics.prefix",
+                        broker.prefix(),
+                        "mqtt.port",
+                        "0"),
+                Map.of());
         stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities());
     }
 

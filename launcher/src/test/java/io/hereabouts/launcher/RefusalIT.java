@@ -7,6 +7,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -32,6 +34,9 @@ class RefusalIT {
 
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
 
+    @AutoClose
+    private final TestKafka broker = TestKafka.shared();
+
     private EmbeddedStack stack;
     private MqttTestClient client;
 
@@ -40,10 +45,16 @@ class RefusalIT {
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
-                        "data", directory.toString(),
-                        "kafka.port", "0",
-                        "mqtt.port", "0",
-                        "edge.strict-entities", "true"),
+                        "data",
+                        directory.toString(),
+                        "kafka.bootstrap-servers",
+                        broker.bootstrapServers(),
+                        "topics.prefix",
+                        broker.prefix(),
+                        "mqtt.port",
+                        "0",
+                        "edge.strict-entities",
+                        "true"),
                 Map.of());
         stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities());
         client = MqttTestClient.connected(stack.mqttPort(), "client");

@@ -23,6 +23,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.FaultProxy;
@@ -40,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -57,6 +59,10 @@ class ReplayMqttIT {
              "payload": {"template": "{id} {at}"}}""";
 
     private Path directory = Path.of("");
+
+    @AutoClose
+    private final TestKafka broker = TestKafka.shared();
+
     private EmbeddedStack stack;
 
     @BeforeAll
@@ -67,8 +73,10 @@ class ReplayMqttIT {
                 Map.of(
                         "data",
                         directory.resolve("data").toString(),
-                        "kafka.port",
-                        "0",
+                        "kafka.bootstrap-servers",
+                        broker.bootstrapServers(),
+                        "topics.prefix",
+                        broker.prefix(),
                         "mqtt.port",
                         "0",
                         "edge.strict-entities",

@@ -16,6 +16,7 @@ import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Oracle;
@@ -37,6 +38,7 @@ import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -47,6 +49,9 @@ import org.junit.jupiter.api.io.TempDir;
 class SecuredCityIT {
 
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
+
+    @AutoClose
+    private final TestKafka broker = TestKafka.shared();
 
     private EmbeddedStack stack;
     private TokenIssuer issuer;
@@ -82,14 +87,24 @@ class SecuredCityIT {
                                         CITY.oneStageDescriptor().replaceAll("\\s+", " ")));
         Map<String, String> settings = new HashMap<>(key.settings());
         settings.putAll(Map.of(
-                "data", directory.resolve("data").toString(),
-                "kafka.port", "0",
-                "mqtt.port", "0",
-                "mqtt.listeners", "tcp,tls,secure-websocket",
-                "mqtt.tls.port", "0",
-                "mqtt.websocket.secure-port", "0",
-                "security.file", file.toString(),
-                "security.reload", "100ms"));
+                "data",
+                directory.resolve("data").toString(),
+                "kafka.bootstrap-servers",
+                broker.bootstrapServers(),
+                "topics.prefix",
+                broker.prefix(),
+                "mqtt.port",
+                "0",
+                "mqtt.listeners",
+                "tcp,tls,secure-websocket",
+                "mqtt.tls.port",
+                "0",
+                "mqtt.websocket.secure-port",
+                "0",
+                "security.file",
+                file.toString(),
+                "security.reload",
+                "100ms"));
         StackSettings loaded = Settings.load(Optional.empty(), settings, Map.of());
         stack = EmbeddedStack.launch(loaded, new SimpleMeterRegistry(), CITY.entities());
     }

@@ -247,10 +247,9 @@ class SharedSubscriptionIT {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(witness.numbers("own")).contains(3));
         assertThat(member.numbers("shared")).containsExactly(2);
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(CompactedView.of(stack.kafka, TwoEdges.TOPICS.subscriptions())
-                                .keySet())
-                        .noneMatch(key -> key.contains("rules-member")));
+        await().atMost(SOON).untilAsserted(() -> assertThat(CompactedView.of(stack.kafka, stack.topics.subscriptions())
+                        .keySet())
+                .noneMatch(key -> key.contains("rules-member")));
     }
 
     private void retain(String topic, String payload, String entity) {
@@ -343,7 +342,7 @@ class SharedSubscriptionIT {
 
     private boolean explains(String client, String entity) throws Exception {
         List<Explanation.Path> paths = Explanation.of(
-                new Explanation.Stack(stack.kafka, TwoEdges.TOPICS, Duration.ofSeconds(30)),
+                new Explanation.Stack(stack.kafka, stack.topics, Duration.ofSeconds(30)),
                 client,
                 EntityId.of(entity),
                 TopicName.parse("real/x"),

@@ -15,6 +15,7 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -48,7 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("chaos")
 class SharedSubscriptionKillIT {
 
-    private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(3);
     private static final Duration SOON = Duration.ofMinutes(2);
     /** More than a heartbeat. */
     private static final Duration SILENCE = Duration.ofSeconds(12);
@@ -65,18 +65,18 @@ class SharedSubscriptionKillIT {
 
     private final Started started = new Started();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private KafkaConnection kafka = KafkaConnection.to("unset:1");
+    private final TestKafka broker = started.add(TestKafka.shared());
+    private final KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+    private final TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 3, (short) 1, Duration.ofDays(1));
     private int sent;
 
     @BeforeEach
     void startKafkaAndRouter() throws Exception {
-        EmbeddedKafka broker = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
-        kafka = KafkaConnection.to(broker.bootstrapServers());
-        try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
-            admin.create(TOPICS.fixed());
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(topics.fixed());
         }
         Router router = started.add(Router.launch(
-                RouterConfig.builder(kafka, TOPICS).edgeTimeout(SILENCE).build(), meters));
+                RouterConfig.builder(kafka, topics).edgeTimeout(SILENCE).build(), meters));
         router.awaitRunning(SOON);
     }
 
@@ -108,7 +108,7 @@ class SharedSubscriptionKillIT {
     private void startResolver(Duration expiry) throws Exception {
         InMemoryWorld world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
         world.apply(ChangeSet.upsert(TwoEdges.CITY.entities()));
-        started.add(Resolver.launch(ResolverConfig.withDefaults(kafka, TOPICS).withEdgeExpiry(expiry), world, meters));
+        started.add(Resolver.launch(ResolverConfig.withDefaults(kafka, topics).withEdgeExpiry(expiry), world, meters));
     }
 
     @AfterEach
@@ -191,10 +191,10 @@ class SharedSubscriptionKillIT {
     /** Waits until east has committed all its deliveries: killed after that, it duplicates none of them. */
     private void awaitCheckpointOfEast() {
         EdgeId east = EdgeId.of("east");
-        TopicPartition deliveries = new TopicPartition(TOPICS.deliveries(east), 0);
+        TopicPartition deliveries = new TopicPartition(topics.deliveries(east), 0);
         try (Admin admin = Admin.create(kafka.base("test"))) {
             await().atMost(SOON).until(() -> {
-                OffsetAndMetadata committed = admin.listConsumerGroupOffsets(TOPICS.deliveriesGroup(east))
+                OffsetAndMetadata committed = admin.listConsumerGroupOffsets(topics.deliveriesGroup(east))
                         .partitionsToOffsetAndMetadata()
                         .get()
                         .get(deliveries);
@@ -244,6 +244,6 @@ class SharedSubscriptionKillIT {
     }
 
     private ChildProcess edge(String id, int port) {
-        return started.add(ComponentMain.edge(kafka, id, port, directory.resolve(id)));
+        return started.add(ComponentMain.edge(kafka, topics, id, port, directory.resolve(id)));
     }
 }

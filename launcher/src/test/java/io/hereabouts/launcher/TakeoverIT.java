@@ -86,8 +86,7 @@ class TakeoverIT {
         List<String> ids = IntStream.range(0, 60).mapToObj(i -> "mover " + i).toList();
         List<RoamingClient> atEast =
                 ids.stream().map(id -> new RoamingClient(stack.east.port(), id)).toList();
-        await().atMost(SOON)
-                .until(() -> keys(TwoEdges.TOPICS.sessions(), "mover").size() == ids.size());
+        await().atMost(SOON).until(() -> keys(stack.topics.sessions(), "mover").size() == ids.size());
         for (int i = 0; i < ids.size(); i++) {
             RoamingClient atWest = new RoamingClient(stack.west.port(), ids.get(i));
             atEast.get(i).assertTakenOverBy("west");
@@ -113,11 +112,11 @@ class TakeoverIT {
         assertThat(atWest.sessionPresent).isFalse();
         atWest.subscribe("roam");
         atEast.assertTakenOverBy("west");
-        await().atMost(SOON).untilAsserted(() -> assertThat(keys(TwoEdges.TOPICS.subscriptions(), "roamer"))
+        await().atMost(SOON).untilAsserted(() -> assertThat(keys(stack.topics.subscriptions(), "roamer"))
                 .singleElement()
                 .asString()
                 .contains("west\0"));
-        await().atMost(SOON).untilAsserted(() -> assertThat(keys(TwoEdges.TOPICS.interests(), "|roam|"))
+        await().atMost(SOON).untilAsserted(() -> assertThat(keys(stack.topics.interests(), "|roam|"))
                 .singleElement()
                 .asString()
                 .endsWith("|west"));
@@ -134,13 +133,12 @@ class TakeoverIT {
                 .untilAsserted(() -> assertThat(again.client.payloads()).containsExactly("at east again"));
         assertThat(atEast.client.payloads()).containsExactly("at east");
         assertThat(atWest.client.payloads()).containsExactly("at west");
-        assertThat(keys(TwoEdges.TOPICS.sessions(), "roamer")).hasSize(1);
+        assertThat(keys(stack.topics.sessions(), "roamer")).hasSize(1);
 
         again.client.endSession();
+        await().atMost(SOON).until(() -> keys(stack.topics.sessions(), "roamer").isEmpty());
         await().atMost(SOON)
-                .until(() -> keys(TwoEdges.TOPICS.sessions(), "roamer").isEmpty());
-        await().atMost(SOON)
-                .until(() -> keys(TwoEdges.TOPICS.subscriptions(), "roamer").isEmpty());
+                .until(() -> keys(stack.topics.subscriptions(), "roamer").isEmpty());
         assertThat(stack.count("hereabouts.edge.refused", "packet", "connection", "reason", "taken_over"))
                 .isGreaterThanOrEqualTo(2);
     }
@@ -150,16 +148,16 @@ class TakeoverIT {
         RoamingClient offline = new RoamingClient(stack.east.port(), "offline");
         offline.subscribe("sleep");
         offline.client.disconnect();
-        assertThat(keys(TwoEdges.TOPICS.subscriptions(), "offline")).hasSize(1);
+        assertThat(keys(stack.topics.subscriptions(), "offline")).hasSize(1);
 
         RoamingClient online = new RoamingClient(stack.west.port(), "offline");
         await().atMost(SOON)
-                .until(() -> keys(TwoEdges.TOPICS.subscriptions(), "offline").isEmpty()
-                        && keys(TwoEdges.TOPICS.interests(), "|sleep|").isEmpty());
+                .until(() -> keys(stack.topics.subscriptions(), "offline").isEmpty()
+                        && keys(stack.topics.interests(), "|sleep|").isEmpty());
         assertThat(online.client.isConnected()).isTrue();
         online.client.endSession();
         await().atMost(SOON)
-                .until(() -> keys(TwoEdges.TOPICS.sessions(), "offline").isEmpty());
+                .until(() -> keys(stack.topics.sessions(), "offline").isEmpty());
     }
 
     /** Two clients with one id that both come back at once: as on one broker, and nothing else is disturbed. */

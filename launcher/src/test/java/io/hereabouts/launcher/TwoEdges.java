@@ -15,6 +15,7 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.Counter;
@@ -22,10 +23,9 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Kafka, a resolver, a router and the edges east and west, with a proxy before east. */
+/** A resolver, a router and the edges east and west, with a proxy before east. */
 final class TwoEdges implements AutoCloseable {
 
-    static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(3);
     static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
 
     /** Shorter than the heartbeat: a live edge stays because it answers the probe. */
@@ -33,6 +33,7 @@ final class TwoEdges implements AutoCloseable {
 
     final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     final KafkaConnection kafka;
+    final TopicCatalogue topics;
     final Edge east;
     final Edge west;
     /** The proxy between clients and east. */
@@ -44,18 +45,19 @@ final class TwoEdges implements AutoCloseable {
     TwoEdges(Path directory) throws Exception {
         this.directory = directory;
         try {
-            EmbeddedKafka broker = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
+            TestKafka broker = started.add(TestKafka.shared());
             kafka = KafkaConnection.to(broker.bootstrapServers());
-            try (TopicAdmin admin = new TopicAdmin(kafka, TOPICS)) {
-                admin.create(TOPICS.fixed());
+            topics = new TopicCatalogue(broker.prefix(), 3, (short) 1, Duration.ofDays(1));
+            try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+                admin.create(topics.fixed());
             }
             Router router = started.add(
-                    Router.launch(RouterConfig.builder(kafka, TOPICS).build(), meters));
+                    Router.launch(RouterConfig.builder(kafka, topics).build(), meters));
             router.awaitRunning(Duration.ofMinutes(1));
             InMemoryWorld world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
             world.apply(ChangeSet.upsert(CITY.entities()));
             started.add(
-                    Resolver.launch(ResolverConfig.withDefaults(kafka, TOPICS).withEdgeExpiry(EXPIRY), world, meters));
+                    Resolver.launch(ResolverConfig.withDefaults(kafka, topics).withEdgeExpiry(EXPIRY), world, meters));
             east = started.add(edge("east", kafka));
             west = started.add(edge("west", kafka));
             proxy = started.add(FaultProxy.to("127.0.0.1", east.port()));
@@ -68,7 +70,7 @@ final class TwoEdges implements AutoCloseable {
     /** One more edge in this process, by its own way to Kafka. */
     Edge edge(String id, KafkaConnection by) {
         return Edge.launch(
-                EdgeConfig.builder(EdgeId.of(id), by, TOPICS)
+                EdgeConfig.builder(EdgeId.of(id), by, topics)
                         .listen("127.0.0.1", 0)
                         .build(),
                 meters);
@@ -76,7 +78,7 @@ final class TwoEdges implements AutoCloseable {
 
     /** One more edge in a process of its own. */
     ChildProcess process(String id) {
-        return started.add(ComponentMain.edge(kafka, id, 0, directory.resolve(id)));
+        return started.add(ComponentMain.edge(kafka, topics, id, 0, directory.resolve(id)));
     }
 
     <T extends AutoCloseable> T add(T what) {

@@ -117,7 +117,7 @@ class WillIT {
 
     /** A plain SUBACK does not wait for routers. */
     private boolean hasPlainInterest() {
-        return CompactedView.of(stack.kafka, TwoEdges.TOPICS.filters()).keySet().stream()
+        return CompactedView.of(stack.kafka, stack.topics.filters()).keySet().stream()
                 .anyMatch(key -> key.contains("I|*|" + topic + "|east"));
     }
 
@@ -126,7 +126,7 @@ class WillIT {
     }
 
     private List<String> storedWills(String client) {
-        return CompactedView.of(stack.kafka, TwoEdges.TOPICS.wills()).keySet().stream()
+        return CompactedView.of(stack.kafka, stack.topics.wills()).keySet().stream()
                 .filter(key -> key.contains(client))
                 .toList();
     }
@@ -302,9 +302,8 @@ class WillIT {
                 .inheritIO()
                 .start();
         await().atMost(SOON).until(() -> storedWills("mosquitto").size() == 1);
-        await().atMost(SOON)
-                .until(() -> CompactedView.of(stack.kafka, TwoEdges.TOPICS.subscriptions()).keySet().stream()
-                        .anyMatch(key -> key.contains("mosquitto")));
+        await().atMost(SOON).until(() -> CompactedView.of(stack.kafka, stack.topics.subscriptions()).keySet().stream()
+                .anyMatch(key -> key.contains("mosquitto")));
         mosquitto.destroyForcibly().waitFor();
         await().atMost(SOON).untilAsserted(() -> assertThat(received()).containsExactly("killed"));
         assertNoWillStored();
@@ -354,7 +353,7 @@ class WillIT {
     }
 
     private void assertNothingRetained() {
-        await().atMost(SOON).until(() -> CompactedView.of(stack.kafka, TwoEdges.TOPICS.retained()).keySet().stream()
+        await().atMost(SOON).until(() -> CompactedView.of(stack.kafka, stack.topics.retained()).keySet().stream()
                 .noneMatch(key -> key.contains(topic)));
     }
 

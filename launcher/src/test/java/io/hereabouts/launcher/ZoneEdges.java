@@ -7,6 +7,7 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,7 @@ final class ZoneEdges implements AutoCloseable {
     private static final GeometryFactory GEOMETRY = new GeometryFactory();
 
     private final Started started = new Started();
+    private final TestKafka broker = started.add(TestKafka.shared());
     private final AtomicInteger clients = new AtomicInteger();
     private final Path westDirectory;
     private final EmbeddedStack stack;
@@ -49,7 +51,15 @@ final class ZoneEdges implements AutoCloseable {
         try {
             StackSettings settings = Settings.load(
                     Optional.empty(),
-                    Map.of("data", directory.resolve("all").toString(), "kafka.port", "0", "mqtt.port", "0"),
+                    Map.of(
+                            "data",
+                            directory.resolve("all").toString(),
+                            "kafka.bootstrap-servers",
+                            broker.bootstrapServers(),
+                            "topics.prefix",
+                            broker.prefix(),
+                            "mqtt.port",
+                            "0"),
                     Map.of());
             stack = started.add(EmbeddedStack.launch(settings, new SimpleMeterRegistry(), entities()));
             world = started.add(WorldTarget.open(settings, stack.wiring()));
@@ -91,7 +101,9 @@ final class ZoneEdges implements AutoCloseable {
                         "mqtt.port",
                         "0",
                         "kafka.bootstrap-servers",
-                        stack.kafkaServers())));
+                        broker.bootstrapServers(),
+                        "topics.prefix",
+                        broker.prefix())));
         westPort = process.port("mqtt");
         return process;
     }

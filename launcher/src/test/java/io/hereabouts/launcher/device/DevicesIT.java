@@ -12,6 +12,7 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.FaultProxy;
@@ -32,6 +33,7 @@ import org.eclipse.paho.mqttv5.common.packet.UserProperty;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -46,6 +48,9 @@ class DevicesIT {
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BAD_USER_NAME_OR_PASSWORD = 0x86;
+
+    @AutoClose
+    private final TestKafka broker = TestKafka.shared();
 
     private EmbeddedStack stack;
     private TokenIssuer issuer;
@@ -101,11 +106,18 @@ class DevicesIT {
                         """);
         Map<String, String> settings = new HashMap<>(edgeKey.settings());
         settings.putAll(Map.of(
-                "data", directory.resolve("data").toString(),
-                "kafka.port", "0",
-                "mqtt.listeners", "tls",
-                "mqtt.tls.port", "0",
-                "security.file", file.toString()));
+                "data",
+                directory.resolve("data").toString(),
+                "kafka.bootstrap-servers",
+                broker.bootstrapServers(),
+                "topics.prefix",
+                broker.prefix(),
+                "mqtt.listeners",
+                "tls",
+                "mqtt.tls.port",
+                "0",
+                "security.file",
+                file.toString()));
         stack = EmbeddedStack.launch(
                 Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry(), CITY.entities());
     }

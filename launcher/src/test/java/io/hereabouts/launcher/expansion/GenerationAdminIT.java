@@ -3,33 +3,30 @@ package io.hereabouts.launcher.expansion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.launcher.EmbeddedKafka;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import java.nio.file.Path;
+import io.hereabouts.testkit.kafka.TestKafka;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class GenerationAdminIT {
 
-    private static final String GROUP = "late";
-
     @Test
-    void shouldNotWaitForAMemberWhoseKafkaTopicsAreGone(@TempDir Path directory) throws Exception {
-        TopicCatalogue topics = TopicCatalogue.withPartitions(1);
-        try (EmbeddedKafka broker = EmbeddedKafka.launch(directory, 0)) {
+    void shouldNotWaitForAMemberWhoseKafkaTopicsAreGone() throws Exception {
+        try (TestKafka broker = TestKafka.shared()) {
+            TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 1, (short) 1, Duration.ofDays(1));
+            String group = broker.prefix() + "late";
             KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
             try (TopicAdmin creator = new TopicAdmin(kafka, topics)) {
                 creator.create(topics.ofGeneration());
             }
             Map<String, Object> settings = kafka.consumer("late");
-            settings.putAll(Map.of("group.id", GROUP, "heartbeat.interval.ms", 100, "auto.offset.reset", "earliest"));
+            settings.putAll(Map.of("group.id", group, "heartbeat.interval.ms", 100, "auto.offset.reset", "earliest"));
             try (GenerationAdmin admin = new GenerationAdmin(kafka);
                     KafkaConsumer<byte[], byte[]> late = new KafkaConsumer<>(settings)) {
                 late.subscribe(List.of(topics.publications()));
@@ -37,7 +34,7 @@ class GenerationAdminIT {
                 admin.delete(topics);
                 CompletableFuture<Void> commit = CompletableFuture.runAsync(late::commitSync);
 
-                await().atMost(Duration.ofSeconds(20)).until(() -> admin.deleteGroup(GROUP));
+                await().atMost(Duration.ofSeconds(20)).until(() -> admin.deleteGroup(group));
 
                 assertThat(commit).failsWithin(Duration.ofSeconds(20));
             }
