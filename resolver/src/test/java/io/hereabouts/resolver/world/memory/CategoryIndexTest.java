@@ -6,7 +6,9 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Random;
@@ -56,10 +58,10 @@ class CategoryIndexTest {
             double x = random.nextDouble();
             double y = random.nextDouble();
             Envelope box = new Envelope(x, x + 0.1, y, y + 0.1);
-            assertThat(index.near(box)).containsExactlyInAnyOrderElementsOf(meeting(all, box));
+            assertThat(sorted(index.near(box))).isEqualTo(sorted(meeting(all, box)));
             assertThat(index.isEmpty()).isEqualTo(all.isEmpty());
             if (!held.isEmpty()) {
-                assertThat(index.entities()).containsExactlyInAnyOrderElementsOf(all);
+                assertThat(sorted(index.entities())).isEqualTo(sorted(all));
                 assertThat(before.near(box)).containsExactlyInAnyOrderElementsOf(meeting(held, box));
             }
         }
@@ -68,6 +70,13 @@ class CategoryIndexTest {
     private static List<PhysicalEntity> meeting(List<PhysicalEntity> all, Envelope box) {
         return all.stream()
                 .filter(e -> e.geometry().getEnvelopeInternal().intersects(box))
+                .toList();
+    }
+
+    /** AssertJ's comparison in any order is quadratic. */
+    private static List<PhysicalEntity> sorted(Collection<PhysicalEntity> entities) {
+        return entities.stream()
+                .sorted(Comparator.comparing(e -> e.id().value()))
                 .toList();
     }
 
