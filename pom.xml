@@ -56,9 +56,10 @@
     <test.timeout.seconds>600</test.timeout.seconds>
     <it.timeout.seconds>1800</it.timeout.seconds>
     <it.excluded.tags>chaos,perf,real-data,slow</it.excluded.tags>
-    <!-- ./verify builds two modules at a time; those that depend on all others, and so run alone, have one fork more. -->
+    <!-- ./verify builds two modules at a time. Modules that run alone, or whose tests mostly wait, set more forks. -->
     <it.forks>2</it.forks>
-    <it.compiler.level>1</it.compiler.level>
+    <!-- Tests do not run long enough for the optimizing compiler, which would take half of their CPU time. -->
+    <test.compiler.level>1</test.compiler.level>
   </properties>
 
   <dependencyManagement>
@@ -214,7 +215,7 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>2</forkCount>
-            <argLine>@{argLine} ${test.jvm.args}</argLine>
+            <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*SimulationTest.java</include>
@@ -234,10 +235,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- Integration tests mostly wait for processes to start and for time to pass. What they run is not run often
-                 enough for the optimizing compiler, which would take half of their CPU time. -->
             <forkCount>${it.forks}</forkCount>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=${it.compiler.level} ${test.jvm.args}</argLine>
+            <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*IT.java</include>
             </includes>
@@ -456,7 +455,7 @@
           -Dhereabouts.failover.long=true -Dhereabouts.expansion.partitions=3,12,64
           -Dhereabouts.accounting.publications=100000 -Dhereabouts.accounting.rate=5000 -Dhereabouts.edge.kills=10
           -Dhereabouts.retained.rounds=420 -Dhereabouts.suback.rounds=1000 -Dhereabouts.world.swaps=100
-          -Dhereabouts.ledger.rate=300</test.jvm.args>
+          -Dhereabouts.chaos.rate=300</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>
         <it.timeout.seconds>43200</it.timeout.seconds>
       </properties>

@@ -14,7 +14,8 @@ from xml.etree import ElementTree
 MODULE = re.compile(r"Building Hereabouts: (\S+)")
 TEST_CLASS = re.compile(r"Tests run: ([1-9]\d*),.*Time elapsed: ([\d.,]+) s(.*) -- in io\.hereabouts\.(\S+)")
 FRAMEWORK_FRAME = re.compile(r"\s+at (java\.base|org\.junit|org\.awaitility|org\.assertj|org\.apache\.maven)")
-MAX_TRACE_LINES = 40
+BUILD_ERROR = re.compile(r"\.java:\[|Failed to execute|There was a timeout|Crashed|has not finished")
+MAX_TRACE_LINES = 30
 MAX_OUTPUT_LINES = 30
 MAX_MAVEN_LINES = 60
 MAX_LINE_LENGTH = 400
@@ -54,7 +55,7 @@ def show_failures(report, failures):
         trace = (failure.text or failure.get("message") or "").splitlines()
         show([line for line in trace if not FRAMEWORK_FRAME.match(line)][:MAX_TRACE_LINES])
     output = report.with_name(report.stem[len("TEST-"):] + "-output.txt")
-    if output.exists():
+    if output.exists() and output.stat().st_size:
         print(f"  end of {output}:")
         show(output.read_text("utf-8", "replace").splitlines()[-MAX_OUTPUT_LINES:])
 
@@ -65,7 +66,8 @@ def main(log_file):
     with open(log_file, "w", buffering=1, encoding="utf-8") as log:
         errors = follow(log)
 
-    suites = {report: ElementTree.parse(report).getroot() for report in sorted(Path().glob("*/target/*-reports/TEST-*.xml"))}
+    reports = sorted(Path().glob("*/target/*-reports/TEST-*.xml"))
+    suites = {report: ElementTree.parse(report).getroot() for report in reports}
     seconds = sorted(((float(suite.get("time")), suite.get("name")) for suite in suites.values()), reverse=True)
     if seconds:
         print("\nSlowest classes:")
@@ -91,7 +93,7 @@ def main(log_file):
 
     if errors:
         # with failed tests, most of Maven's errors repeat what has been shown
-        causes = [line for line in errors if not failed or re.search(r"\.java:\[|Failed to execute|timeout|Crashed", line)]
+        causes = [line for line in errors if not failed or BUILD_ERROR.search(line)]
         print("\nBUILD FAILED")
         show(causes[:MAX_MAVEN_LINES])
     print(f"\nLogs: {os.path.relpath(log_file)}, */target/*-reports/")

@@ -155,7 +155,7 @@
            deployed. -->
       <id>long</id>
       <properties>
-        <it.compiler.level>4</it.compiler.level>
+        <test.compiler.level>4</test.compiler.level>
       </properties>
     </profile>
   </profiles>

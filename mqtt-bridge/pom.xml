@@ -11,6 +11,11 @@
   <name>Hereabouts: mqtt-bridge</name>
   <description>HiveMQ CE extension: MQTT 5 to Kafka and back</description>
 
+  <properties>
+    <!-- most tests stop a HiveMQ, which waits seconds for Netty -->
+    <it.forks>4</it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>

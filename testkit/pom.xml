@@ -85,7 +85,7 @@
                   <classpathScope>test</classpathScope>
                   <arguments>
                     <argument>-Xmx2g</argument>
-                    <argument>-XX:TieredStopAtLevel=${it.compiler.level}</argument>
+                    <argument>-XX:TieredStopAtLevel=${test.compiler.level}</argument>
                     <argument>-classpath</argument>
                     <classpath/>
                     <argument>io.hereabouts.testkit.services.SharedServices</argument>

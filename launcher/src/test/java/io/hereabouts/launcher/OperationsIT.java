@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class OperationsIT {
     Path directory;
 
     @Test
+    @Tag("chaos")
     void shouldExposeMetricsAndBeNotReadyWhileKafkaIsDown() throws Exception {
         EmbeddedKafka kafka = EmbeddedKafka.launch(directory.resolve("kafka"), 0);
         StackSettings settings = settings(Map.of(

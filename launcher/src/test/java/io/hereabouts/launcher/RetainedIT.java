@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -202,6 +203,7 @@ class RetainedIT {
     }
 
     @Test
+    @Tag("chaos")
     void shouldKeepWhatAnEdgeTookThatWasKilled() throws Exception {
         try (RetainedClient here = edges.east()) {
             RetainedClient publisher = edges.west();
@@ -268,6 +270,7 @@ class RetainedIT {
      * comes; what is retained comes before, and nothing twice.
      */
     @Test
+    @Tag("slow")
     void shouldMissNothingBetweenRetainedAndLiveUnderLoad() throws Exception {
         NumberPublishers publishers = NumberPublishers.start(edges, "load");
         List<RetainedClient> subscribers = new ArrayList<>();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -369,6 +370,7 @@ class WillIT {
     }
 
     @Test
+    @Tag("chaos")
     void shouldPublishTheWillsOfAnEdgeThatIsKilledWhenItIsGoneOrWhenItReturns() throws Exception {
         double wills = stack.count("hereabouts.resolver.wills");
         double removed = stack.count("hereabouts.resolver.edges", "outcome", "removed");

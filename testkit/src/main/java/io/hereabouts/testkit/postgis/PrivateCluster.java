@@ -160,6 +160,15 @@ public final class PrivateCluster implements AutoCloseable {
                         + " -c synchronous_commit=off -c full_page_writes=off -c shared_buffers=" + SHARED_BUFFERS);
     }
 
+    /** The binary where there is one: Debian's {@code psql} on the PATH is a Perl script that starts seven times slower. */
+    static String psqlCommand() {
+        try {
+            return binaries().resolve("psql").toString();
+        } catch (PostgisMissingException e) {
+            return "psql";
+        }
+    }
+
     private static Path binaries() throws PostgisMissingException {
         Path debian = Path.of("/usr/lib/postgresql");
         List<Path> candidates = new ArrayList<>();

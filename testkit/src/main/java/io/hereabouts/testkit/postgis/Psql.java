@@ -35,7 +35,7 @@ record Psql(String command, String host, int port, String user, String password)
             }
         }
         Psql psql = new Psql(
-                "psql",
+                PrivateCluster.psqlCommand(),
                 uri.getHost(),
                 uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort(),
                 parameters.getOrDefault("user", "postgres"),
