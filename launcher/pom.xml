@@ -79,12 +79,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-test-common-runtime</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- makes the records of another release, see UpgradeIT -->
+    <dependency>
+      <!-- makes the records of another release, see UpgradeIT -->
       <groupId>org.apache.avro</groupId>
       <artifactId>avro-compiler</artifactId>
       <version>${avro.version}</version>
