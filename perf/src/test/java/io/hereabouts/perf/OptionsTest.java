@@ -42,7 +42,10 @@ class OptionsTest {
         Benchmark idle = new Idle();
         new CommandLine(idle).parseArgs("--seed", "4", "--sizes", "3,5");
 
-        assertThat(idle.run().scenario()).isEqualTo(new Scenario("idle", 4, Map.of("sizes", "3,5", "rounds", "2")));
+        Result result = idle.run();
+
+        assertThat(result.notes()).containsExactly("2 rounds of [3, 5]");
+        assertThat(result.scenario()).isEqualTo(new Scenario("idle", 4, Map.of("sizes", "3,5", "rounds", "2")));
     }
 
     @Command(name = "idle")
@@ -56,6 +59,8 @@ class OptionsTest {
         int rounds = 2;
 
         @Override
-        protected void measure(Result.Builder result) {}
+        protected void measure(Result.Builder result) {
+            result.note(rounds + " rounds of " + sizes);
+        }
     }
 }

@@ -34,7 +34,7 @@ public abstract class ComponentCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         StackSettings settings = options.load();
-        // with the reason, or with nothing if it was told to
+        // with the reason, or empty after a signal
         CompletableFuture<String> end = new CompletableFuture<>();
         AtomicBoolean starting = new AtomicBoolean(true);
         Thread starter = Thread.currentThread();

@@ -198,7 +198,7 @@ final class ChaosLoad implements AutoCloseable {
                 .toList();
     }
 
-    /** When anything came last, as {@link System#nanoTime}. */
+    /** When anything arrived last, as {@link System#nanoTime}. */
     long lastArrival() {
         return lastArrival;
     }
@@ -208,17 +208,17 @@ final class ChaosLoad implements AutoCloseable {
         return next;
     }
 
-    /** Clients that came back to a session that was not there any more. */
+    /** Clients that arrived back to a session that was not there any more. */
     long sessionsLost() {
         return sessionsLost.get();
     }
 
-    /** Copies that came a first time after their fault window was closed: of publications in doubt, or counted as dropped. */
+    /** Copies that arrived a first time after their fault window was closed: of publications in doubt, or counted as dropped. */
     long late() {
         return late.get();
     }
 
-    /** Copies of this QoS that came again after their fault window was closed. */
+    /** Copies of this QoS that arrived again after their fault window was closed. */
     long lateDuplicates(int qos) {
         return lateDuplicates.get(qos);
     }

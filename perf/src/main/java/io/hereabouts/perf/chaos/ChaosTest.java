@@ -123,7 +123,7 @@ final class ChaosTest {
         return publishLoop.watched() - Math.max(publishLoop.lastLate(), since) > STABLE.toNanos();
     }
 
-    /** Waits for what is in flight; whether all of QoS 1 and 2 came. */
+    /** Waits for what is in flight; whether all of QoS 1 and 2 arrived. */
     private boolean settles(FaultWindow window) throws InterruptedException {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() - end < 0) {

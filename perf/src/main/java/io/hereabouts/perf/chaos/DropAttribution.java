@@ -25,7 +25,7 @@ record DropAttribution(SortedMap<String, Long> dropped, long overcounted) {
      *
      * @param missing copies that were owed and did not come
      * @param inDoubt copies that were not owed and did not come, which may have been counted as well
-     * @param undeliveredPublications of each publication of which nothing came, how many copies of the missing are its
+     * @param undeliveredPublications of each publication of which nothing arrived, how many copies of the missing are its
      * @param counted by reason
      */
     static DropAttribution explain(
@@ -41,7 +41,8 @@ record DropAttribution(SortedMap<String, Long> dropped, long overcounted) {
                 dropped.put(entry.getKey(), entry.getValue());
             }
         }
-        // which of the publications of which nothing came these are, nobody says: any of them, as many as were counted
+        // which of the publications of which nothing arrived these are, nobody says: any of them, as many as were
+        // counted
         List<Long> sizes = undeliveredPublications.stream().sorted().toList();
         int whole = (int) Math.min(publications, sizes.size());
         long least = sizes.subList(0, whole).stream().mapToLong(Long::longValue).sum();

@@ -17,9 +17,9 @@ final class Duplicates {
     private final Map<Integer, long[]> otherId = new HashMap<>();
 
     /**
-     * A copy came.
+     * A copy arrived.
      *
-     * @param qos that it came with
+     * @param qos that it arrived with
      * @return whether it is the first
      */
     synchronized boolean record(int publication, int client, int qos, String publicationId) {

@@ -71,7 +71,7 @@ final class FaultWindow {
     }
 
     /**
-     * A copy came.
+     * A copy arrived.
      *
      * @return whether it is the first of its kind
      */
@@ -126,7 +126,7 @@ final class FaultWindow {
             DeliveryAccounting.Totals sums = accounting.totals(qos);
             Map<String, Long> reasons = new HashMap<>();
             counted.forEach((drop, count) -> {
-                // what Kafka did not take at QoS 1 and 2 its publisher was told, or is told nothing
+                // at QoS 1 and 2, a publication that Kafka did not take is refused or in doubt
                 if (drop.qos() == of && (of == 0 || !DropAttribution.isOfPublications(drop.reason()))) {
                     reasons.merge(drop.reason(), count, Long::sum);
                 }

@@ -12,11 +12,11 @@ import java.util.TreeMap;
  *
  * @param published publications of this QoS
  * @param expected copies that are owed
- * @param delivered those that came, duplicates once
+ * @param delivered those that arrived, duplicates once
  * @param dropped those that were counted as dropped, by reason
  * @param overcounted drops that were counted beyond what is missing
- * @param inDoubt copies of publications whose publishers were told nothing; they owe nothing
- * @param duplicates copies that came again
+ * @param inDoubt copies of publications that were never acknowledged; they need not arrive
+ * @param duplicates copies that arrived more than once
  */
 record QosTotals(
         int qos,
@@ -29,7 +29,7 @@ record QosTotals(
         DuplicateCounts duplicates) {
 
     /**
-     * Copies that came again.
+     * Duplicates, by cause.
      *
      * @param sameId with the publication-id of the first
      * @param acceptedTwice with another one, of a publication that was sent again after the connection was lost
@@ -58,7 +58,7 @@ record QosTotals(
         return dropped.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Copies that neither came nor were counted as dropped. */
+    /** Copies that neither arrived nor were counted as dropped. */
     long unexplained() {
         return expected - delivered - totalDropped();
     }

@@ -3,15 +3,12 @@ package io.hereabouts.perf.e2e;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.schemas.kafka.TopicAdmin;
+import io.hereabouts.schemas.kafka.TopicReader;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 
 /** Detects other publishers on a running stack, whose load would distort a benchmark. No state. */
 final class ForeignTraffic {
@@ -23,14 +20,13 @@ final class ForeignTraffic {
     /** @throws MeasurementException if publications come that are none of the measurement's */
     static void refuse(Wiring wiring) throws MeasurementException, InterruptedException {
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics());
-                Consumer<byte[], byte[]> consumer =
-                        new KafkaConsumer<>(wiring.kafka().consumer("perf-traffic"))) {
+                TopicReader reader = TopicReader.open(wiring.kafka().consumer("perf-traffic"))) {
             String topic = admin.currentCatalogue().publications();
-            long before = end(consumer, topic);
+            long before = end(reader.assign(topic));
             TimeUnit.MILLISECONDS.sleep(WATCHED.toMillis());
-            long came = end(consumer, topic) - before;
-            if (came > 0) {
-                throw new MeasurementException("others use this stack: " + came + " publications came to " + topic
+            long published = end(reader) - before;
+            if (published > 0) {
+                throw new MeasurementException("others use this stack: " + published + " publications came to " + topic
                         + " in " + WATCHED.toSeconds() + " s; measure while nobody does, or a stack of its own");
             }
         } catch (KafkaException | ExecutionException | TimeoutException e) {
@@ -38,12 +34,7 @@ final class ForeignTraffic {
         }
     }
 
-    private static long end(Consumer<byte[], byte[]> consumer, String topic) {
-        List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
-                .map(partition -> new TopicPartition(topic, partition.partition()))
-                .toList();
-        return consumer.endOffsets(partitions).values().stream()
-                .mapToLong(Long::longValue)
-                .sum();
+    private static long end(TopicReader reader) {
+        return reader.endOffsets().values().stream().mapToLong(Long::longValue).sum();
     }
 }

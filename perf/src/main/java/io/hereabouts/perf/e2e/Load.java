@@ -264,7 +264,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    /** Copies that came to those who sort themselves and do not want them, since the beginning. */
+    /** Copies that arrived to those who sort themselves and do not want them, since the beginning. */
     long discarded() {
         return discarded.sum();
     }
@@ -282,7 +282,7 @@ final class Load implements AutoCloseable {
         return rounds.stream().mapToLong(of).sum();
     }
 
-    /** Messages that are not of the round in which they came, or not wanted: somebody else's, or too late. */
+    /** Messages that are not of the round in which they arrived, or not wanted: somebody else's, or too late. */
     long foreign() {
         return foreign.sum();
     }

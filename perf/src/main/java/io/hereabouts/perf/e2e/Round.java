@@ -78,7 +78,7 @@ final class Round {
         return expectedCopies.sum();
     }
 
-    /** Copies that came, each once. */
+    /** Copies that arrived, each once. */
     long delivered() {
         return subscriberStats.stream().mapToLong(SubscriberStats::distinct).sum();
     }

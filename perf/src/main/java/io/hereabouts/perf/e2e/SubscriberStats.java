@@ -27,7 +27,7 @@ final class SubscriberStats {
     }
 
     /**
-     * A message came.
+     * A message arrived.
      *
      * @param latencyNanos since it was due
      * @return whether it is the first time
@@ -56,12 +56,12 @@ final class SubscriberStats {
         return duplicates;
     }
 
-    /** Messages that came after a later one about the same entity. */
+    /** Messages that arrived after a later one about the same entity. */
     synchronized long outOfOrder() {
         return outOfOrder;
     }
 
-    /** When the last new message came, as {@link System#nanoTime}. */
+    /** When the last new message arrived, as {@link System#nanoTime}. */
     synchronized long latestNanos() {
         return latestNanos;
     }

@@ -101,7 +101,7 @@ public final class MqttClient implements AutoCloseable {
                     }
                 })
                 .addDisconnectedListener(context -> {
-                    // of attempts that failed it is told as well
+                    // also called for failed attempts
                     if (context.getClientConfig().getState().isConnected()
                             || context.getReconnector().getAttempts() == 0) {
                         session.disconnected();

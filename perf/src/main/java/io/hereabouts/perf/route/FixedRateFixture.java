@@ -10,6 +10,7 @@ import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicReader;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,8 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -39,7 +38,7 @@ final class FixedRateFixture implements AutoCloseable {
     private final TopicCatalogue topics;
     private final TopicPartition deliveries;
 
-    private final Consumer<byte[], byte[]> consumer;
+    private final TopicReader reader;
     private final InputWriter inputs;
 
     /**
@@ -52,7 +51,7 @@ final class FixedRateFixture implements AutoCloseable {
     record Second(long nanos, long routed, long cpuNanos, Optional<MachineUsage> machine, double lag) {}
 
     /**
-     * What came of a rate.
+     * The outcome of a run at a fixed rate.
      *
      * @param from the offset of the first delivery
      */
@@ -107,7 +106,7 @@ final class FixedRateFixture implements AutoCloseable {
         this.kafka = kafka;
         this.topics = topics;
         this.deliveries = new TopicPartition(topics.deliveries(EDGE), 0);
-        this.consumer = new KafkaConsumer<>(kafka.connection().consumer("perf-ends"));
+        this.reader = TopicReader.open(kafka.connection().consumer("perf-ends"));
         this.inputs = new InputWriter(kafka.connection(), topics);
     }
 
@@ -210,7 +209,7 @@ final class FixedRateFixture implements AutoCloseable {
 
     /** Lets the audit read the deliveries from this offset on. */
     void audit(RouteAudit audit, long from) {
-        audit.router(consumer, deliveries, from);
+        audit.router(reader, deliveries, from);
     }
 
     private void awaitEnd(long offset, Candidate router, String what)
@@ -233,7 +232,7 @@ final class FixedRateFixture implements AutoCloseable {
     }
 
     private long end() {
-        return consumer.endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L);
+        return reader.consumer().endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L);
     }
 
     @Override
@@ -241,7 +240,7 @@ final class FixedRateFixture implements AutoCloseable {
         // an interrupted client would not close
         boolean interrupted = Thread.interrupted();
         inputs.close();
-        consumer.close();
+        reader.close();
         if (interrupted) {
             Thread.currentThread().interrupt();
         }

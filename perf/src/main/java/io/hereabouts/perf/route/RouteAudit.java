@@ -1,25 +1,22 @@
 package io.hereabouts.perf.route;
 
 import io.hereabouts.schemas.avro.Delivery;
-import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /** Reads what candidates wrote and counts it: each publication once for each edge, with all its neighborhoods. */
 final class RouteAudit {
-
-    private static final Duration POLL = Duration.ofMillis(500);
 
     private final ToIntFunction<byte[]> neighborhoodsOfEntity;
     private long copies;
@@ -34,40 +31,30 @@ final class RouteAudit {
     }
 
     /** Counts what the identity topology wrote from here to the end. */
-    void identity(Consumer<byte[], byte[]> consumer, TopicPartition partition, long from) {
-        read(consumer, partition, from, record -> {
-            if (!Keys.isProbe(record.key())) {
-                copies++;
-            }
-        });
+    void identity(TopicReader reader, TopicPartition partition, long from) {
+        read(reader, partition, from, record -> copies++);
     }
 
     /** Counts what the topology with a table wrote from here to the end, with as many neighborhoods as there must be. */
-    void table(Consumer<byte[], byte[]> consumer, TopicPartition partition, long from) {
-        read(consumer, partition, from, record -> {
-            if (!Keys.isProbe(record.key())
-                    && ByteBuffer.wrap(record.value()).getInt() == neighborhoodsOfEntity.applyAsInt(record.key())) {
+    void table(TopicReader reader, TopicPartition partition, long from) {
+        read(reader, partition, from, record -> {
+            if (ByteBuffer.wrap(record.value()).getInt() == neighborhoodsOfEntity.applyAsInt(record.key())) {
                 tableRecords++;
             }
         });
     }
 
     /** Counts what a router wrote for one edge from here to the end. */
-    void router(Consumer<byte[], byte[]> consumer, TopicPartition partition, long from) {
+    void router(TopicReader reader, TopicPartition partition, long from) {
         Map<Integer, BitSet> seen = new HashMap<>();
-        read(consumer, partition, from, record -> {
-            if (!Keys.isProbe(record.key())) {
-                deliveryIn(record).ifPresentOrElse(delivery -> count(record.key(), delivery, seen), () -> wrong++);
-            }
-        });
+        read(reader, partition, from, record -> deliveryIn(record)
+                .ifPresentOrElse(delivery -> count(record.key(), delivery, seen), () -> wrong++));
     }
 
-    /** Empty for a probe, an answer to an interest, or whatever else is no delivery. */
+    /** Empty for an answer to an interest, or whatever else is no delivery. */
     static Optional<Delivery> deliveryIn(ConsumerRecord<byte[], byte[]> record) {
         try {
-            return Keys.isProbe(record.key())
-                    ? Optional.empty()
-                    : Optional.of(Framing.decode(record.value(), Delivery.class));
+            return Optional.of(Framing.decode(record.value(), Delivery.class));
         } catch (UndecodableException e) {
             return Optional.empty();
         }
@@ -87,16 +74,9 @@ final class RouteAudit {
     }
 
     private static void read(
-            Consumer<byte[], byte[]> consumer,
-            TopicPartition partition,
-            long from,
-            java.util.function.Consumer<ConsumerRecord<byte[], byte[]>> each) {
-        consumer.assign(List.of(partition));
-        long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
-        consumer.seek(partition, from);
-        while (consumer.position(partition) < end) {
-            consumer.poll(POLL).forEach(each);
-        }
+            TopicReader reader, TopicPartition partition, long from, Consumer<ConsumerRecord<byte[], byte[]>> each) {
+        reader.assign(List.of(partition)).consumer().seek(partition, from);
+        reader.readToEnd(each);
     }
 
     /** Records that the identity topology wrote. */

@@ -7,6 +7,7 @@ import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import io.hereabouts.schemas.kafka.TopicReader;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -17,8 +18,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -40,7 +39,7 @@ final class RouteFixture implements AutoCloseable {
     private final TopicCatalogue topics;
 
     private final Admin admin;
-    private final Consumer<byte[], byte[]> consumer;
+    private final TopicReader reader;
     private final RouteAudit audit;
     private final int records;
     private int routerRuns;
@@ -55,7 +54,7 @@ final class RouteFixture implements AutoCloseable {
         this.audit = new RouteAudit(entity -> shape.neighborhoodsOfEntity());
         this.records = shape.records(workload.records());
         this.admin = Admin.create(kafka.connection().base("perf-admin"));
-        this.consumer = new KafkaConsumer<>(kafka.connection().consumer("perf-audit"));
+        this.reader = TopicReader.open(kafka.connection().consumer("perf-audit"));
     }
 
     /**
@@ -86,7 +85,7 @@ final class RouteFixture implements AutoCloseable {
         List<TopicPartition> outputs = shape.edgeIds().stream()
                 .map(edge -> new TopicPartition(topics.deliveries(edge), 0))
                 .toList();
-        Map<TopicPartition, Long> begin = Map.copyOf(consumer.endOffsets(outputs));
+        Map<TopicPartition, Long> begin = Map.copyOf(reader.consumer().endOffsets(outputs));
         Map<TopicPartition, Long> end = new HashMap<>();
         long written = shape.matches() ? records : 0;
         begin.forEach((partition, offset) -> end.put(partition, offset + written));
@@ -94,37 +93,37 @@ final class RouteFixture implements AutoCloseable {
         loadFirst(config);
         RouteRound figures;
         try (Candidate router = RouterCandidate.start(config)) {
-            figures = RouteRound.measure(router, records, end, consumer);
+            figures = RouteRound.measure(router, records, end, reader.consumer());
         }
-        begin.forEach((partition, offset) -> audit.router(consumer, partition, offset));
+        begin.forEach((partition, offset) -> audit.router(reader, partition, offset));
         return figures;
     }
 
     /** One run of a topology that copies each publication. */
     RouteRound identity() throws MeasurementException, InterruptedException {
         TopicPartition output = new TopicPartition(topics.deliveries(IDENTITY), 0);
-        long begin = consumer.endOffsets(List.of(output)).getOrDefault(output, 0L);
+        long begin = reader.consumer().endOffsets(List.of(output)).getOrDefault(output, 0L);
         // it also copies the probe of each partition
         long all = records + (long) workload.partitions();
         RouteRound figures;
         try (Candidate identity =
                 IdentityTopology.start(kafka.router(topics, "identity-" + identityRuns++), output.topic())) {
-            figures = RouteRound.measure(identity, all, Map.of(output, begin + all), consumer);
+            figures = RouteRound.measure(identity, all, Map.of(output, begin + all), reader.consumer());
         }
-        audit.identity(consumer, output, begin);
+        audit.identity(reader, output, begin);
         return figures;
     }
 
     /** One run of a topology that joins with a table of sets; not for more than one edge. */
     RouteRound table() throws MeasurementException, InterruptedException {
         TopicPartition output = new TopicPartition(topics.deliveries(TABLE), 0);
-        long begin = consumer.endOffsets(List.of(output)).getOrDefault(output, 0L);
+        long begin = reader.consumer().endOffsets(List.of(output)).getOrDefault(output, 0L);
         RouteRound figures;
         try (Candidate table =
                 TableTopology.start(kafka.router(topics, "table-" + tableRuns++), sets(), output.topic())) {
-            figures = RouteRound.measure(table, records, Map.of(output, begin + records), consumer);
+            figures = RouteRound.measure(table, records, Map.of(output, begin + records), reader.consumer());
         }
-        audit.table(consumer, output, begin);
+        audit.table(reader, output, begin);
         return figures;
     }
 
@@ -137,7 +136,7 @@ final class RouteFixture implements AutoCloseable {
                 .mapToObj(p -> new TopicPartition(topics.filters(), p))
                 .toList();
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-        consumer.endOffsets(partitions).forEach((p, end) -> offsets.put(p, new OffsetAndMetadata(end)));
+        reader.consumer().endOffsets(partitions).forEach((p, end) -> offsets.put(p, new OffsetAndMetadata(end)));
         admin.alterConsumerGroupOffsets(config.group(), offsets).all().get();
     }
 
@@ -209,7 +208,7 @@ final class RouteFixture implements AutoCloseable {
     public void close() {
         // an interrupted client would not close
         boolean interrupted = Thread.interrupted();
-        consumer.close();
+        reader.close();
         admin.deleteTopics(specs().map(TopicSpec::name).toList());
         // Ctrl-C may have ended the broker, too
         admin.close(CLOSE_TIMEOUT);

@@ -6,6 +6,7 @@ import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.router.RouterConfig;
+import io.hereabouts.schemas.kafka.TopicReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,12 +17,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.GroupState;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * Routers that join one after the other at a fixed rate of publications: the share of each, the longest pause of a
@@ -58,13 +55,12 @@ final class ScaleOut {
 
         List<Candidate> routers = new ArrayList<>();
         try (Admin admin = Admin.create(config.kafka().base("perf-admin"));
-                Consumer<byte[], byte[]> ends =
-                        new KafkaConsumer<>(config.kafka().consumer("perf-pauses"))) {
+                TopicReader reader = TopicReader.open(config.kafka().consumer("perf-pauses"))) {
             FixedRateLoad load = fixture.inputs().sendAtRate(index.publications(DISTINCT_PUBLICATIONS, payload), rate);
             try (load) {
                 while (routers.size() < instances) {
                     routers.add(RouterCandidate.start(config));
-                    join(routers, load, admin, ends, result);
+                    join(routers, load, admin, reader, result);
                 }
             }
             invariants(routers, load, result);
@@ -74,17 +70,11 @@ final class ScaleOut {
     }
 
     private void join(
-            List<Candidate> routers,
-            FixedRateLoad load,
-            Admin admin,
-            Consumer<byte[], byte[]> ends,
-            Result.Builder result)
+            List<Candidate> routers, FixedRateLoad load, Admin admin, TopicReader reader, Result.Builder result)
             throws MeasurementException, InterruptedException, ExecutionException {
         String step = "instances " + routers.size() + ":";
-        TopicPartition deliveries = fixture.deliveries();
-        ends.assign(List.of(deliveries));
-        ends.seek(deliveries, ends.endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L));
-        PauseMonitor pauses = new PauseMonitor(ends);
+        PauseMonitor pauses =
+                new PauseMonitor(reader.assign(List.of(fixture.deliveries())).seekToEnd());
         long begin = System.nanoTime();
         while (!isAssigned(admin, routers.size())
                 || routers.stream().anyMatch(router -> router.processed() == 0)
@@ -165,17 +155,17 @@ final class ScaleOut {
 
     /** How long nothing was delivered of one partition of publications, at most. */
     private static final class PauseMonitor {
-        private final Consumer<byte[], byte[]> consumer;
+        private final TopicReader reader;
         private final long[] since = new long[PARTITIONS];
         private long longest;
 
-        PauseMonitor(Consumer<byte[], byte[]> consumer) {
-            this.consumer = consumer;
+        PauseMonitor(TopicReader reader) {
+            this.reader = reader;
             Arrays.fill(since, System.nanoTime());
         }
 
         void poll() {
-            ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(POLL_MILLIS));
+            List<ConsumerRecord<byte[], byte[]>> records = reader.poll(Duration.ofMillis(POLL_MILLIS));
             long now = System.nanoTime();
             for (long last : since) {
                 longest = Math.max(longest, now - last);

@@ -110,7 +110,7 @@ final class SustainBenchmark extends Benchmark {
     private void sustain(FixedRateFixture fixture, LargeIndex index, Result.Builder result)
             throws InterruptedException, MeasurementException {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        try (Candidate router = fixture.startRouter("hold", registry)) {
+        try (Candidate router = fixture.startRouter("sustain", registry)) {
             FixedRateFixture.Outcome outcome = fixture.sustain(
                     router,
                     index.publications(DISTINCT_PUBLICATIONS, payload),
@@ -126,14 +126,14 @@ final class SustainBenchmark extends Benchmark {
     }
 
     private void report(FixedRateFixture.Outcome outcome, double indexBytes, Result.Builder result) {
-        Measurement grown = Measurement.single(
+        Measurement increase = Measurement.single(
                 "load: lag, last tenth − first tenth", "s", outcome.lagInLastTenth() - outcome.lagInFirstTenth());
         Measurement atTheEnd = Measurement.single("load: lag, last tenth", "s", outcome.lagInLastTenth());
         Measurement cpu = Measurement.single("load: router CPU per record", "µs", outcome.cpuMicros());
         Measurement heap = Measurement.single("index", "bytes per pair", indexBytes / pairs());
         result.figure(Measurement.single("load: rate that was routed", "records/s", outcome.perSecond()))
                 .figure(new Measurement("load: lag", "s", outcome.lag()))
-                .figure(grown)
+                .figure(increase)
                 .figure(atTheEnd)
                 .figure(cpu)
                 .figure(heap)

@@ -20,7 +20,7 @@ class QosTotalsTest {
         assertThat(totals(1, 9, NONE).violations(fault, 0))
                 .singleElement()
                 .asString()
-                .startsWith("QoS 1: 1 copies neither");
+                .startsWith("QoS 1: 1 copies were neither");
         assertThat(totals(2, 9, NONE).violations(fault, 0)).hasSize(1);
         assertThat(totals(2, 10, NONE).violations(fault, 0)).isEmpty();
     }

@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.TearDown;
 
 /**
  * The JMH benchmark, in a JVM of its own: fills one {@link IndexKind} with one {@link IndexShape}, measures its heap,
- * and looks up random entities. What is weighed goes to a file, see {@link IndexStats}, since JMH only brings back
+ * and looks up random entities. The heap usage goes to a file, see {@link IndexStats}, since JMH only brings back
  * times.
  */
 @State(Scope.Benchmark)
