@@ -2,6 +2,8 @@ package io.hereabouts.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -9,6 +11,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -168,30 +171,21 @@ class HereaboutsTest {
     @Test
     void shouldPrintUtf8WithoutALocale(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("roads.csv"), "id,lon,lat,is\na,1,2,stra\u00dfe\n");
-        ProcessBuilder command = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Hereabouts.class.getName(),
-                "world",
-                "import",
-                "--dry-run",
-                "--id",
-                "id",
-                "--lon",
-                "lon",
-                "--lat",
-                "lat",
-                "--category-property",
-                "is",
-                file.toString());
-        command.environment().put("LC_ALL", "C");
-
-        Process process = command.redirectErrorStream(true).start();
-
-        assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .contains("1  stra\u00dfe");
-        assertThat(process.waitFor()).isZero();
+        try (ChildProcess process = Jvm.of("import", Hereabouts.class)
+                .wrapper(List.of("env", "LC_ALL=C"))
+                .arguments(
+                        "world",
+                        "import",
+                        "--dry-run",
+                        "--id=id",
+                        "--lon=lon",
+                        "--lat=lat",
+                        "--category-property=is",
+                        file)
+                .start()) {
+            assertThat(process.awaitExit(Duration.ofMinutes(2))).isZero();
+            assertThat(process.output()).contains("1  stra\u00dfe");
+        }
     }
 
     @Test

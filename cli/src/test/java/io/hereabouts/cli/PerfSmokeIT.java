@@ -2,11 +2,11 @@ package io.hereabouts.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("perf")
 class PerfSmokeIT {
 
-    private static final Pattern LIMIT = Pattern.compile("\"measured\" : [0-9.E-]+");
+    private static final Pattern MEASURED = Pattern.compile("\"measured\" : [0-9.E-]+");
 
     @TempDir
     Path directory;
@@ -42,7 +42,7 @@ class PerfSmokeIT {
         Path tenth = directory.resolve("tenth.json");
         Files.writeString(
                 tenth,
-                LIMIT.matcher(json)
+                MEASURED.matcher(json)
                         .replaceAll(found -> "\"measured\" : "
                                 + Double.parseDouble(found.group()
                                                 .substring(found.group().lastIndexOf(' ') + 1))
@@ -51,19 +51,15 @@ class PerfSmokeIT {
         expect(0, "perf", "compare", result.toString(), tenth.toString());
     }
 
-    private static void expect(int exitCode, String... args) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx2g",
-                "-Dlogback.configurationFile=hereabouts-logback.xml",
-                "-Dfile.encoding=" + StandardCharsets.UTF_8,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Hereabouts.class.getName()));
-        command.addAll(List.of(args));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        System.out.print(output);
-        assertThat(process.waitFor()).as("%s", output).isEqualTo(exitCode);
+    private static void expect(int exitCode, String... args) throws InterruptedException {
+        try (ChildProcess process = Jvm.of("perf", Hereabouts.class)
+                .options(List.of(
+                        "-Xmx2g", "-Dlogback.configurationFile=hereabouts-logback.xml", "-Dfile.encoding=UTF-8"))
+                .arguments((Object[]) args)
+                .start()) {
+            assertThat(process.awaitExit(Duration.ofMinutes(15)))
+                    .as("%s", process.output())
+                    .isEqualTo(exitCode);
+        }
     }
 }
