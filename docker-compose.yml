@@ -1,4 +1,4 @@
-# Hereabouts as separate containers, for one machine: docs/docker.md. Runs with 'docker compose' and with docker-compose 1.29.
+# Hereabouts as separate containers, for one machine: docs/guides/docker.md. Runs with 'docker compose' and with docker-compose 1.29.
 # Nobody is asked for a password: MQTT and Kafka are bound to 127.0.0.1 unless BIND_ADDRESS says otherwise.
 
 x-settings: &settings

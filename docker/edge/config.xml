@@ -14,7 +14,7 @@
             </subprotocols>
         </websocket-listener>
     </listeners>
-    <!-- what Hereabouts needs: docs/docker.md -->
+    <!-- what Hereabouts needs: docs/guides/docker.md -->
     <persistence><mode>file</mode></persistence>
     <mqtt>
         <receive-maximum><server-receive-maximum>1000</server-receive-maximum></receive-maximum>

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param pace of event time
  * @param window of event times; rows outside are passed over
  * @param sorted true if each file is in order of event time: they are then merged as they are read
- * @param rejects where bad lines go, see {@code docs/replay.md}; null for nowhere
+ * @param rejects where bad lines go, see {@code docs/guides/replay.md}; null for nowhere
  * @param sortMemory bytes of memory for sorting, at least 1 MiB; what does not fit goes to temporary files
  * @param temporary folder for these files
  */

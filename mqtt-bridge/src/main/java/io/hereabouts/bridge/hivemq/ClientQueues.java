@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Puts copies into HiveMQ's client queues directly. HiveMQ's SDK offers {@code publishToClient} only, which looks for
  * the client's subscription although the edge has found it, and stores the payload once for each copy
- * (docs/decisions/bridge-throughput.md). Like {@link Pipelines}, this relies on internals of HiveMQ CE 2025.5.
+ * (docs/design/bridge-throughput.md). Like {@link Pipelines}, this relies on internals of HiveMQ CE 2025.5.
  * Thread-safe.
  */
 final class ClientQueues {

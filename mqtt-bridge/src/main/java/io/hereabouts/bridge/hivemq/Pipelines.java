@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /**
  * Adds handlers to the pipelines of HiveMQ's connections, which its SDK does not offer. An outgoing interceptor of the
  * SDK costs a task, two changes of thread and a system call for each message, because HiveMQ then flushes each message
- * by itself. A handler costs none of these (docs/decisions/bridge-throughput.md). This relies on internals of HiveMQ CE
+ * by itself. A handler costs none of these (docs/design/bridge-throughput.md). This relies on internals of HiveMQ CE
  * 2025.5, which may change in the next version, so the class is only loaded when it is asked for. Thread-safe.
  */
 final class Pipelines {

@@ -6,13 +6,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One worked example of docs/neighborhoods.md: a heading, {@code ```json} with the descriptor, a picture that is called as the
+ * One worked example of docs/guides/neighborhoods.md: a heading, {@code ```json} with the descriptor, a picture that is called as the
  * descriptor's file, and a line "Means `a`, `b`."
  */
 record DocumentedExample(String name, String json, List<String> means) {
 
     private static final Pattern JSON = Pattern.compile("```json\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern PICTURE = Pattern.compile("]\\(images/neighborhoods/([a-z-]+)\\.svg\\)");
+    private static final Pattern PICTURE = Pattern.compile("]\\(\\.\\./images/neighborhoods/([a-z-]+)\\.svg\\)");
     private static final Pattern MEANS = Pattern.compile("^Means (.*?)\\.$", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 

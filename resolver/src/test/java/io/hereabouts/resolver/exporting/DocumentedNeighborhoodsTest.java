@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The worked examples of docs/neighborhoods.md mean what the page says, and its pictures are what is drawn now. */
+/** The worked examples of docs/guides/neighborhoods.md mean what the page says, and its pictures are what is drawn now. */
 final class DocumentedNeighborhoodsTest {
 
     private static final InMemoryWorld TOWN = new InMemoryWorld(ResolutionLimits.DEFAULT);
@@ -51,7 +51,7 @@ final class DocumentedNeighborhoodsTest {
     }
 
     static List<DocumentedExample> examples() throws IOException {
-        return DocumentedExample.of(Files.readString(DOCS.resolve("neighborhoods.md")), "Worked examples");
+        return DocumentedExample.of(Files.readString(DOCS.resolve("guides/neighborhoods.md")), "Worked examples");
     }
 
     @ParameterizedTest

@@ -27,7 +27,7 @@ import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.util.AffineTransformation;
 import org.locationtech.jts.io.WKTReader;
 
-/** The table of relations in docs/neighborhoods.md: each picture shows what its row says. */
+/** The table of relations in docs/guides/neighborhoods.md: each picture shows what its row says. */
 final class DocumentedRelationsTest {
 
     private static final double WIDTH = 72;
@@ -56,7 +56,7 @@ final class DocumentedRelationsTest {
     void shouldBeSeenInItsPicture(String relation, String candidate, String reference) throws Exception {
         DocumentedPictures.shouldBe(picture(geometry(candidate), geometry(reference)), "relations/" + relation);
         List<String> cells = row(relation);
-        assertThat(cells.get(0)).isEqualTo("![" + relation + "](images/relations/" + relation + ".svg)");
+        assertThat(cells.get(0)).isEqualTo("![" + relation + "](../images/relations/" + relation + ".svg)");
 
         List<String> holding = holding(geometry(candidate), geometry(reference));
         assertThat(holding).contains(relation);
@@ -78,7 +78,7 @@ final class DocumentedRelationsTest {
 
     /** The cells of the page's row with this picture. */
     private static List<String> row(String relation) throws Exception {
-        return Files.readAllLines(DOCS.resolve("neighborhoods.md")).stream()
+        return Files.readAllLines(DOCS.resolve("guides/neighborhoods.md")).stream()
                 .filter(line -> line.startsWith("| ![" + relation + "]"))
                 .map(line -> Arrays.stream(line.substring(1).split("\\|"))
                         .map(String::strip)

@@ -78,7 +78,7 @@ final class RealDescriptorsIT {
         berlin.shouldDrawTheSame(descriptor);
     }
 
-    /** What docs/neighborhoods.md says of digitised data. */
+    /** What docs/guides/neighborhoods.md says of digitised data. */
     @Test
     void shouldHaveBordersThatDoNotMatch() throws Exception {
         RealWorlds berlin = Objects.requireNonNull(worlds);
