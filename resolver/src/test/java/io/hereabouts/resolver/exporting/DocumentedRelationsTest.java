@@ -56,7 +56,9 @@ final class DocumentedRelationsTest {
     void shouldBeSeenInItsPicture(String relation, String candidate, String reference) throws Exception {
         DocumentedPictures.shouldBe(picture(geometry(candidate), geometry(reference)), "relations/" + relation);
         List<String> cells = row(relation);
-        assertThat(cells.get(0)).isEqualTo("![" + relation + "](../images/relations/" + relation + ".svg)");
+        assertThat(cells.get(0)).isEqualTo("![" + relation + "]");
+        assertThat(Files.readAllLines(DOCS.resolve("guides/neighborhoods.md")))
+                .contains("[" + relation + "]: ../images/relations/" + relation + ".svg");
 
         List<String> holding = holding(geometry(candidate), geometry(reference));
         assertThat(holding).contains(relation);
