@@ -1,5 +1,5 @@
-# Hereabouts as separate containers, for one machine: docs/guides/docker.md. Runs with 'docker compose' and with docker-compose 1.29.
-# Nobody is asked for a password: MQTT and Kafka are bound to 127.0.0.1 unless BIND_ADDRESS says otherwise.
+# Hereabouts as separate containers on one machine; see docs/guides/docker.md. Needs Compose v2 or docker-compose 1.29.
+# There is no authentication: MQTT and Kafka are bound to 127.0.0.1 unless BIND_ADDRESS says otherwise.
 
 x-settings: &settings
   HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS: kafka:9092
@@ -124,7 +124,7 @@ services:
         condition: service_completed_successfully
     restart: unless-stopped
 
-  # run --rm cli COMMAND: the files of FILES, by default this folder, are in its working directory
+  # run --rm cli COMMAND: the files of FILES, by default this directory, are in its working directory
   cli:
     <<: *hereabouts
     profiles: ["cli"]

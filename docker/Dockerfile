@@ -24,8 +24,8 @@ FROM hivemq/hivemq-ce:2025.5 AS edge
 COPY --from=build /extension/hereabouts /opt/hivemq/extensions/hereabouts
 COPY docker/edge/config.xml docker/edge/logback.xml /opt/hivemq/conf/
 COPY docker/health /opt/hereabouts/health
-# The bridge lets clients in, not HiveMQ's allow-all extension: where the bridge is missing nobody gets in. HiveMQ's
-# remote JMX knows no password.
+# The bridge authenticates clients, not HiveMQ's allow-all extension: without the bridge all are refused. HiveMQ's
+# remote JMX is unauthenticated.
 ENV HIVEMQ_ALLOW_ALL_CLIENTS=false \
     HIVEMQ_JMX_ENABLED=false \
     HEREABOUTS_MQTT_ALLOW_ANONYMOUS=true \
