@@ -1,7 +1,6 @@
 package io.hereabouts.resolver;
 
-import io.hereabouts.resolver.kafka.ResolverLoop;
-import io.hereabouts.resolver.kafka.ResolverMetrics;
+import io.hereabouts.resolver.filters.FilterMetrics;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.PerGeneration;
@@ -17,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Turns the interests that edges hold into spatial filters for routers, and answers each request. Several resolvers of
+ * Turns the interests that edges hold into spatial filters for routers, and replies to each request. Several resolvers of
  * one group divide the neighborhoods among themselves and take over from each other: whatever one of them was doing
  * when it was killed, the next one finishes. While a next generation of {@code filters} is being prepared, a resolver
  * writes both generations.
@@ -38,12 +37,12 @@ public final class Resolver implements AutoCloseable, HealthCheck {
      */
     public static Resolver launch(ResolverConfig config, WorldModel world, MeterRegistry meters)
             throws InterruptedException {
-        ResolverMetrics metrics = ResolverMetrics.ofResolver(meters);
+        FilterMetrics metrics = new FilterMetrics(meters);
         return new Resolver(PerGeneration.start(
                 "hereabouts-resolver", config.kafka(), config.topics(), new PerGeneration.Parts<>() {
                     @Override
                     public ResolverLoop start(Generation generation, boolean isCurrent) throws InterruptedException {
-                        return Resolver.start(config.at(generation), world, metrics);
+                        return Resolver.start(config.at(generation), world, meters, metrics);
                     }
 
                     @Override
@@ -53,7 +52,8 @@ public final class Resolver implements AutoCloseable, HealthCheck {
                 }));
     }
 
-    private static ResolverLoop start(ResolverConfig config, WorldModel world, ResolverMetrics metrics)
+    private static ResolverLoop start(
+            ResolverConfig config, WorldModel world, MeterRegistry meters, FilterMetrics metrics)
             throws InterruptedException {
         TopicCatalogue topics = config.topics();
         int interestPartitions = 0;
@@ -78,19 +78,19 @@ public final class Resolver implements AutoCloseable, HealthCheck {
             throw new IllegalStateException(String.join("; ", problems)
                     + "; see 'hereabouts topics check', create with 'hereabouts topics init'");
         }
-        ResolverLoop loop = new ResolverLoop(config, world, metrics, interestPartitions);
+        ResolverLoop loop = new ResolverLoop(config, world, meters, metrics, interestPartitions);
         loop.start();
         return loop;
     }
 
     /**
-     * Waits until this resolver has taken over the partitions that its group assigned to it; there may be none for it.
+     * Waits until this resolver has restored the partitions that its group assigned to it, if any.
      *
      * @return false if it has not within {@code atMost}
      */
     public boolean awaitReady(Duration atMost) throws InterruptedException {
         ResolverLoop loop = loops.current();
-        // a growth may end meanwhile
+        // a partition expansion may end meanwhile
         return loop.awaitReady(atMost) || (!loops.current().equals(loop) && awaitReady(atMost));
     }
 
@@ -99,13 +99,13 @@ public final class Resolver implements AutoCloseable, HealthCheck {
         return loops.dead();
     }
 
-    /** Not ready before it has taken over what its group assigned to it, and while Kafka does not answer. */
+    /** Not ready before it has restored its partitions, and while Kafka or one of the topics it follows cannot be read. */
     @Override
     public List<String> notReady() {
         return loops.notReady();
     }
 
-    /** Finishes what was decided, hands the rest over to the group, and leaves it. */
+    /** Flushes its writes, commits its offsets and leaves the group. */
     @Override
     public void close() {
         loops.close();

@@ -14,8 +14,8 @@ import java.util.List;
  *     themselves
  * @param threads how many neighborhoods are resolved at the same time, at least 1
  * @param linger how long the slices of a neighborhood stay after its last interest, not negative
- * @param sessionTimeout after how long without a sign of life another resolver takes over, 1 s to 5 min
- * @param edgeExpiry after how long without a heartbeat an edge is gone and what it left is removed, at least 1 s
+ * @param sessionTimeout after how long without a heartbeat another resolver takes over, 1 s to 5 min
+ * @param edgeExpiry after how long without a heartbeat an edge has expired and its state is removed, at least 1 s
  * @param maxPending how many requests may be unfinished before no more are read, at least 1
  */
 public record ResolverConfig(
@@ -89,7 +89,7 @@ public record ResolverConfig(
         return new ResolverConfig(kafka, topics, groupId, newThreads, linger, sessionTimeout, maxPending, edgeExpiry);
     }
 
-    /** The same with another time that slices stay. */
+    /** The same with another linger time. */
     public ResolverConfig withLinger(Duration newLinger) {
         return new ResolverConfig(kafka, topics, groupId, threads, newLinger, sessionTimeout, maxPending, edgeExpiry);
     }
@@ -99,7 +99,7 @@ public record ResolverConfig(
         return new ResolverConfig(kafka, topics, groupId, threads, linger, newTimeout, maxPending, edgeExpiry);
     }
 
-    /** The same with another time after which edges are gone. */
+    /** The same with another expiry time of edges. */
     public ResolverConfig withEdgeExpiry(Duration newExpiry) {
         return new ResolverConfig(kafka, topics, groupId, threads, linger, sessionTimeout, maxPending, newExpiry);
     }

@@ -128,7 +128,7 @@ final class ChangeRun implements AutoCloseable {
     private Round round(MqttClient publisher, WorldTarget target)
             throws MeasurementException, InterruptedException, WorldUnavailableException {
         Round round = new Round();
-        double spared = count("spared");
+        double spared = count("unaffected");
         double affected = count("affected");
         Timer examinations = meters.timer("hereabouts.resolver.world.changes");
         Timer resolutions = meters.timer("hereabouts.resolver.resolutions", "outcome", "resolved");
@@ -140,7 +140,7 @@ final class ChangeRun implements AutoCloseable {
         }
 
         round.affected = (count("affected") - affected) / changes;
-        round.examined = (count("spared") - spared) / changes + round.affected;
+        round.examined = (count("unaffected") - spared) / changes + round.affected;
         round.examineMillis = (examinations.totalTime(TimeUnit.MILLISECONDS) - examineMillis) / changes;
         round.resolutionMillis = (resolutions.totalTime(TimeUnit.MILLISECONDS) - resolutionMillis)
                 / Math.max(1, resolutions.count() - resolved);

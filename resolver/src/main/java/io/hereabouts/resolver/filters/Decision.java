@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.resolver.world.UnknownReferences;
 import java.util.List;
 
@@ -15,8 +16,12 @@ import java.util.List;
  * @param resolutions neighborhoods to resolve
  * @param statuses what edges are told without having asked
  */
-public record Decision(
-        List<Write> writes, List<Reply> replies, List<Input> done, List<Resolve> resolutions, List<Status> statuses) {
+record Decision(
+        List<Write> writes,
+        List<Reply> replies,
+        List<InputOffset> done,
+        List<Resolve> resolutions,
+        List<StatusUpdate> statuses) {
 
     /**
      * A neighborhood to resolve; the registry waits for the result.
@@ -24,9 +29,9 @@ public record Decision(
      * @param descriptor canonical
      * @param unknown unknown references are left out if somebody holds the neighborhood already, else refused
      */
-    public record Resolve(NeighborhoodId neighborhood, String descriptor, UnknownReferences unknown) {}
+    record Resolve(NeighborhoodId neighborhood, String descriptor, UnknownReferences unknown) {}
 
-    public Decision {
+    Decision {
         writes = List.copyOf(writes);
         replies = List.copyOf(replies);
         done = List.copyOf(done);
@@ -35,11 +40,11 @@ public record Decision(
     }
 
     /** Nothing but a refusal. */
-    public static Decision refused(Request request, Refusal refusal) {
+    static Decision refused(Request request, Refusal refusal) {
         return new Decision(List.of(), List.of(Reply.refused(request, refusal)), List.of(), List.of(), List.of());
     }
 
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return writes.isEmpty() && replies.isEmpty() && done.isEmpty() && resolutions.isEmpty() && statuses.isEmpty();
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  *
  * <p>For one thread.
  */
-public final class FilterInventory implements FilterReader {
+final class FilterInventory implements FilterListener {
 
     private final Predicate<NeighborhoodId> owned;
     private final Map<Place<NeighborhoodId>, SliceEntry> slices = new HashMap<>();
@@ -24,33 +24,33 @@ public final class FilterInventory implements FilterReader {
     private long highestEpoch;
 
     /** @param owned which neighborhoods to keep; of all others only the epochs are noted */
-    public FilterInventory(Predicate<NeighborhoodId> owned) {
+    FilterInventory(Predicate<NeighborhoodId> owned) {
         this.owned = owned;
     }
 
     @Override
     public void slicePut(
-            int partition, NeighborhoodId neighborhood, Stamp stamp, int count, int total, long worldVersion) {
+            int partition, NeighborhoodId neighborhood, EpochVersion stamp, int count, int total, long worldVersion) {
         slice(partition, neighborhood, new SliceEntry(stamp, true, true, count, total, worldVersion));
     }
 
     @Override
-    public void sliceGone(int partition, NeighborhoodId neighborhood, Stamp stamp) {
+    public void sliceGone(int partition, NeighborhoodId neighborhood, EpochVersion stamp) {
         slice(partition, neighborhood, new SliceEntry(stamp, false, true, 0, 0, 0));
     }
 
     @Override
-    public void interestPut(int partition, Interest interest, Stamp stamp) {
+    public void interestPut(int partition, Interest interest, EpochVersion stamp) {
         interest(partition, interest, new InterestEntry(stamp, true, true));
     }
 
     @Override
-    public void interestGone(int partition, Interest interest, Stamp stamp) {
+    public void interestGone(int partition, Interest interest, EpochVersion stamp) {
         interest(partition, interest, new InterestEntry(stamp, false, true));
     }
 
     /** The highest epoch of any record, owned or not; 0 if there is none. */
-    public long highestEpoch() {
+    long highestEpoch() {
         return highestEpoch;
     }
 
@@ -95,7 +95,7 @@ public final class FilterInventory implements FilterReader {
 
     record Place<T>(int partition, T what) {}
 
-    record SliceEntry(Stamp stamp, boolean present, boolean sure, int count, int total, long worldVersion) {}
+    record SliceEntry(EpochVersion stamp, boolean present, boolean sure, int count, int total, long worldVersion) {}
 
-    record InterestEntry(Stamp stamp, boolean present, boolean sure) {}
+    record InterestEntry(EpochVersion stamp, boolean present, boolean sure) {}
 }

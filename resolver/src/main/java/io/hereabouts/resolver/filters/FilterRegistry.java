@@ -7,6 +7,7 @@ import io.hereabouts.resolver.filters.Decision.Resolve;
 import io.hereabouts.resolver.filters.Neighborhood.State;
 import io.hereabouts.resolver.filters.Neighborhood.Waiting;
 import io.hereabouts.resolver.filters.Reply.Outcome;
+import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.resolver.world.Footprint;
 import io.hereabouts.resolver.world.MissingEntities;
 import io.hereabouts.resolver.world.UnknownReferences;
@@ -38,7 +39,7 @@ import java.util.function.Function;
  * <p>A join of a known neighborhood costs one record for each partition concerned; a change of the world costs a look
  * at the footprint of each neighborhood. Times are milliseconds of any clock that does not go back. For one thread.
  */
-public final class FilterRegistry {
+final class FilterRegistry {
 
     /**
      * How often a resolution is repeated because the world changed meanwhile; after that its result is used for the
@@ -48,8 +49,8 @@ public final class FilterRegistry {
 
     private final long epoch;
     private final Neighborhoods neighborhoods;
-    private final Refreshes refreshes;
-    private final TakenOver takenOver;
+    private final RefreshQueue refreshes;
+    private final RestoredNeighborhoods takenOver;
 
     private long version;
     private long seen;
@@ -63,7 +64,7 @@ public final class FilterRegistry {
      * @param refreshes how many neighborhoods are resolved again at a time because the world changed, at least 1
      * @param unresolved gives the footprint of a canonical descriptor that only a former owner has resolved
      */
-    public FilterRegistry(
+    FilterRegistry(
             FilterInventory inventory,
             long epoch,
             int partitions,
@@ -72,22 +73,22 @@ public final class FilterRegistry {
             Function<String, Footprint> unresolved) {
         this.epoch = epoch;
         this.neighborhoods = new Neighborhoods(partitions, lingerMillis);
-        this.refreshes = new Refreshes(refreshes);
-        this.takenOver = new TakenOver(inventory, neighborhoods, unresolved);
+        this.refreshes = new RefreshQueue(refreshes);
+        this.takenOver = new RestoredNeighborhoods(inventory, neighborhoods, unresolved);
     }
 
     /** How many neighborhoods it knows, those that linger included. */
-    public int size() {
+    int size() {
         return neighborhoods.size();
     }
 
     /** The version of the world up to which no more changes have to be told. */
-    public long seen() {
+    long seen() {
         return seen;
     }
 
     /** How many neighborhoods a change may have touched that still wait to be resolved again. */
-    public int waitingRefreshes() {
+    int waitingRefreshes() {
         return refreshes.waiting();
     }
 
@@ -98,8 +99,8 @@ public final class FilterRegistry {
      * @param held what edges hold, with the canonical descriptors
      * @param worldVersion that the world had a moment ago, 0 if it cannot be asked
      */
-    public Decision reconcile(Map<Interest, String> held, long worldVersion, long now) {
-        Draft draft = draft();
+    Decision reconcile(Map<Interest, String> held, long worldVersion, long now) {
+        DecisionBuilder draft = draft();
         for (Neighborhood n : neighborhoods.copy()) {
             for (Interest interest : List.copyOf(n.interests.keySet())) {
                 if (!held.containsKey(interest)) {
@@ -144,7 +145,7 @@ public final class FilterRegistry {
     }
 
     /** The references of what was taken over. The caller asks the world about them and tells {@link #checked}. */
-    public Set<EntityId> references() {
+    Set<EntityId> references() {
         return takenOver.references();
     }
 
@@ -153,23 +154,23 @@ public final class FilterRegistry {
      * newly asks for a neighborhood with a missing reference is refused. Edges are told how the neighborhoods are that
      * they hold.
      */
-    public Decision checked(MissingEntities missing) {
-        Draft draft = draft();
+    Decision checked(MissingEntities missing) {
+        DecisionBuilder draft = draft();
         takenOver.check(missing);
         takenOver.tell(seen, draft);
         return draft.decision();
     }
 
     /** An edge wants an interest; the reply comes in this decision or, if it has to be resolved, in a later one. */
-    public Decision join(Request request, String descriptor) {
-        Draft draft = draft();
+    Decision join(Request request, String descriptor) {
+        DecisionBuilder draft = draft();
         join(request, descriptor, draft);
         return draft.decision();
     }
 
     /** An edge no longer holds an interest. */
-    public Decision leave(Interest interest, Input input, long now) {
-        Draft draft = draft();
+    Decision leave(Interest interest, InputOffset input, long now) {
+        DecisionBuilder draft = draft();
         Neighborhood n = neighborhoods.get(interest.neighborhood());
         if (n != null && n.state == State.RESOLVING) {
             n.waiting.add(new Waiting(new Request(interest, 0, input), false));
@@ -189,8 +190,8 @@ public final class FilterRegistry {
      *
      * @param change later than all that were told before
      */
-    public Reaction changed(WorldChange change, long now) {
-        Draft draft = draft();
+    ChangeImpact changed(WorldChange change, long now) {
+        DecisionBuilder draft = draft();
         seen = change.version();
         int lookedAt = 0;
         int affected = 0;
@@ -210,12 +211,12 @@ public final class FilterRegistry {
         }
         takenOver.tell(seen, draft);
         refresh(now, draft);
-        return new Reaction(draft.decision(), lookedAt, affected);
+        return new ChangeImpact(draft.decision(), lookedAt, affected);
     }
 
     /** A neighborhood was resolved: writes what changed, then serves everything that waited for it, in order. */
-    public Decision resolved(NeighborhoodId id, SpatialFilter filter, long now) {
-        Draft draft = draft();
+    Decision resolved(NeighborhoodId id, SpatialFilter filter, long now) {
+        DecisionBuilder draft = draft();
         Neighborhood n = neighborhoods.get(id);
         if (n != null && n.state == State.RESOLVING) {
             boolean late = n.isOvertaken(filter);
@@ -238,7 +239,7 @@ public final class FilterRegistry {
         return draft.decision();
     }
 
-    private void serve(Neighborhood n, Draft draft) {
+    private void serve(Neighborhood n, DecisionBuilder draft) {
         for (Waiting w = n.waiting.poll(); w != null; w = n.waiting.poll()) {
             // an edge may have left and come back meanwhile: a removal wins over a write of the same stamp
             draft.nextStamp();
@@ -255,8 +256,8 @@ public final class FilterRegistry {
      * A neighborhood could not be resolved: refuses whoever waited for it. If somebody holds it, it stays as it is and
      * is tried again later.
      */
-    public Decision refused(NeighborhoodId id, Refusal refusal, long now) {
-        Draft draft = draft();
+    Decision refused(NeighborhoodId id, Refusal refusal, long now) {
+        DecisionBuilder draft = draft();
         Neighborhood n = neighborhoods.get(id);
         if (n != null && n.state == State.RESOLVING) {
             refreshes.ended(id);
@@ -286,8 +287,8 @@ public final class FilterRegistry {
     }
 
     /** Removes the slices of neighborhoods that nobody has held for long enough, and tries again what failed. */
-    public Decision due(long now) {
-        Draft draft = draft();
+    Decision due(long now) {
+        DecisionBuilder draft = draft();
         for (Neighborhood n : neighborhoods.due(now)) {
             n.slices.stream().forEach(p -> draft.write(new Write.DropSlice(p, n.id, draft.stamp)));
         }
@@ -299,8 +300,8 @@ public final class FilterRegistry {
      * Somebody wrote an interest or its removal. If that was a former owner that came late, the key is written again
      * behind it, since a reader that comes after a compaction finds only the last record.
      */
-    public Decision observed(int partition, Interest interest, Stamp stamp) {
-        Draft draft = draft();
+    Decision observed(int partition, Interest interest, EpochVersion stamp) {
+        DecisionBuilder draft = draft();
         if (stamp.epoch() < epoch) {
             Neighborhood n = neighborhoods.get(interest.neighborhood());
             BitSet at = n == null ? null : n.interests.get(interest);
@@ -313,8 +314,8 @@ public final class FilterRegistry {
     }
 
     /** As {@link #observed(int, Interest, Stamp)}, for a slice. One that is held is resolved again. */
-    public Decision observed(int partition, NeighborhoodId id, Stamp stamp) {
-        Draft draft = draft();
+    Decision observed(int partition, NeighborhoodId id, EpochVersion stamp) {
+        DecisionBuilder draft = draft();
         if (stamp.epoch() < epoch) {
             Neighborhood n = neighborhoods.get(id);
             if (n == null || !n.slices.get(partition)) {
@@ -332,7 +333,7 @@ public final class FilterRegistry {
         return draft.decision();
     }
 
-    private void join(Request request, String descriptor, Draft draft) {
+    private void join(Request request, String descriptor, DecisionBuilder draft) {
         NeighborhoodId id = request.interest().neighborhood();
         NeighborhoodId sameHandle = neighborhoods.sameHandle(id);
         if (sameHandle != null) {
@@ -354,7 +355,7 @@ public final class FilterRegistry {
         }
     }
 
-    private void refresh(long now, Draft draft) {
+    private void refresh(long now, DecisionBuilder draft) {
         for (NeighborhoodId id = refreshes.next(now); id != null; id = refreshes.next(now)) {
             Neighborhood n = neighborhoods.get(id);
             if (n != null && n.state == State.STALE && n.isHeld()) {
@@ -366,32 +367,32 @@ public final class FilterRegistry {
     }
 
     /** Resolves a neighborhood at once, because somebody waits for it. */
-    private void resolve(Neighborhood n, Draft draft) {
+    private void resolve(Neighborhood n, DecisionBuilder draft) {
         refreshes.overtaken(n.id);
         begin(n, draft);
     }
 
-    private void begin(Neighborhood n, Draft draft) {
+    private void begin(Neighborhood n, DecisionBuilder draft) {
         n.state = State.RESOLVING;
         n.overtaken = 0;
         neighborhoods.wanted(n);
         again(n, draft);
     }
 
-    private static void again(Neighborhood n, Draft draft) {
+    private static void again(Neighborhood n, DecisionBuilder draft) {
         n.since.clear();
         UnknownReferences unknown = n.isHeld() ? UnknownReferences.LEAVE_OUT : UnknownReferences.REFUSE;
         draft.resolutions.add(new Resolve(n.id, n.descriptor, unknown));
     }
 
-    private void accept(Neighborhood n, Request request, Outcome outcome, Draft draft) {
+    private void accept(Neighborhood n, Request request, Outcome outcome, DecisionBuilder draft) {
         if (n.admits(request)) {
             neighborhoods.wanted(n);
         }
         draft.accept(n, request, outcome);
     }
 
-    private Draft draft() {
-        return new Draft(() -> new Stamp(epoch, ++version));
+    private DecisionBuilder draft() {
+        return new DecisionBuilder(() -> new EpochVersion(epoch, ++version));
     }
 }

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param entityCount of the neighborhood, 0 if refused
  * @param refusal null if active
  */
-public record Reply(Request request, Outcome outcome, long worldVersion, int entityCount, @Nullable Refusal refusal) {
+record Reply(Request request, Outcome outcome, long worldVersion, int entityCount, @Nullable Refusal refusal) {
 
     /** What became of a request; the lower-case name is the tag of the counter. */
-    public enum Outcome {
+    enum Outcome {
         /** The neighborhood was there already. */
         KNOWN,
         /** The neighborhood was resolved for this request, alone or with others. */

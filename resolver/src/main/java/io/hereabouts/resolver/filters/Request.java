@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.interest.Interest;
+import io.hereabouts.resolver.ownership.InputOffset;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,4 +11,4 @@ import org.jspecify.annotations.Nullable;
  * @param requestId chosen by the edge, repeated in the answer
  * @param input where the request came from; null for one of our own, which nobody waits for
  */
-public record Request(Interest interest, long requestId, @Nullable Input input) {}
+record Request(Interest interest, long requestId, @Nullable InputOffset input) {}

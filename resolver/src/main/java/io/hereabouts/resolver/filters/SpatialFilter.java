@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * @param unknown references that the world does not have and that were left out
  * @param footprint what of the world it depends on
  */
-public record SpatialFilter(
+record SpatialFilter(
         long worldVersion, int total, List<Slice> slices, long digest, List<EntityId> unknown, Footprint footprint) {
 
     /**
@@ -33,19 +33,19 @@ public record SpatialFilter(
      * @param count entities in this slice, at least 1
      * @param ids as {@link SliceIds} encodes them
      */
-    public record Slice(int partition, int count, ByteBuffer ids) {
+    record Slice(int partition, int count, ByteBuffer ids) {
         public Slice {
             ids = ids.asReadOnlyBuffer();
         }
     }
 
-    public SpatialFilter {
+    SpatialFilter {
         slices = List.copyOf(slices);
         unknown = List.copyOf(unknown);
     }
 
     /** Divides the selected entities; O(n log n) in their number. */
-    public static SpatialFilter of(Resolution resolution, int partitions) {
+    static SpatialFilter of(Resolution resolution, int partitions) {
         Map<Integer, List<String>> ids = new TreeMap<>();
         for (EntityId id : resolution.selected()) {
             ids.computeIfAbsent(Partitions.partitionOf(id, partitions), p -> new ArrayList<>())
@@ -87,7 +87,7 @@ public record SpatialFilter(
     }
 
     /** The size of the largest slice in bytes; 0 if there is none. */
-    public int largestSliceBytes() {
+    int largestSliceBytes() {
         return slices.stream().mapToInt(s -> s.ids().remaining()).max().orElse(0);
     }
 }

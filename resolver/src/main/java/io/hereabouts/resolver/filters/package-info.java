@@ -1,6 +1,6 @@
 /**
- * Decides what has to be written to the Kafka topic {@code filters} for the neighborhoods that edges hold. Does no
- * input or output itself.
+ * Turns the interests that edges hold into records of the Kafka topic {@code filters}, and replies to the edges.
+ * {@code FilterRegistry} decides and does no I/O; {@link io.hereabouts.resolver.filters.InterestProcessor} carries its decisions out.
  */
 @NullMarked
 package io.hereabouts.resolver.filters;

@@ -15,8 +15,10 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.resolver.world.UnknownReferences;
 import io.hereabouts.resolver.world.WorldChange;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -34,7 +36,7 @@ class FilterRegistryChangesTest {
         registry.join(request(OTHER, 2), "b");
         registry.resolved(OTHER, filter(1, "other", 2), 0);
 
-        Reaction reaction = registry.changed(change(2, "here"), 0);
+        ChangeImpact reaction = registry.changed(change(2, "here"), 0);
 
         assertThat(reaction.lookedAt()).isEqualTo(2);
         assertThat(reaction.affected()).isEqualTo(1);
@@ -72,7 +74,7 @@ class FilterRegistryChangesTest {
     @Test
     void shouldWriteANewerStampForAnEdgeThatLeftAndCameBackMeanwhile() {
         touch();
-        registry.leave(interest(ID), new Input(0, 7), 0);
+        registry.leave(interest(ID), new InputOffset(0, 7), 0);
         registry.join(request(ID, 8), "a");
 
         List<Write> writes = registry.resolved(ID, filter(2, "here", 0, 1), 0).writes();
@@ -138,7 +140,7 @@ class FilterRegistryChangesTest {
     void shouldKeepWhatIsHeldWhileTheWorldCannotBeAskedAndTryAgain() {
         touch();
 
-        Decision kept = registry.refused(ID, new Refusal(0x97, "away"), 1_000);
+        Decision kept = registry.refused(ID, new Refusal(ReasonCode.QUOTA_EXCEEDED, "away"), 1_000);
         assertThat(kept.writes()).isEmpty();
         assertThat(kept.replies()).isEmpty();
         assertThat(registry.due(5_999).isEmpty()).isTrue();
@@ -153,15 +155,15 @@ class FilterRegistryChangesTest {
         registry.join(request(ID, 1), "a");
         Interest second = new Interest(ID, TopicFilter.parse("noise/#"), EdgeId.of("e"));
         Interest elsewhere = new Interest(ID, TopicFilter.parse("air/#"), EdgeId.of("f"));
-        registry.join(new Request(second, 2, new Input(0, 2)), "a");
-        registry.join(new Request(elsewhere, 3, new Input(0, 3)), "a");
+        registry.join(new Request(second, 2, new InputOffset(0, 2)), "a");
+        registry.join(new Request(elsewhere, 3, new InputOffset(0, 3)), "a");
         assertThat(registry.resolved(ID, filter(0, 1), 0).statuses()).isEmpty();
         registry.changed(change(2, "here"), 0);
 
         Decision decision = registry.resolved(ID, without("zone/gone", filter(2, "here", 0)), 0);
 
         assertThat(decision.statuses())
-                .containsExactly(new Status(
+                .containsExactly(new StatusUpdate(
                         ID, Set.of(EdgeId.of("e"), EdgeId.of("f")), 2, 1, List.of(EntityId.of("zone/gone")), ""));
     }
 
@@ -169,14 +171,16 @@ class FilterRegistryChangesTest {
     void shouldTellOnceThatANeighborhoodCannotBeResolvedAgainAndWhenItCould() {
         touch();
 
-        assertThat(registry.refused(ID, new Refusal(0x97, "too many"), 1_000).statuses())
-                .containsExactly(new Status(ID, Set.of(EdgeId.of("e")), 1, 2, List.of(), "too many"));
+        assertThat(registry.refused(ID, new Refusal(ReasonCode.QUOTA_EXCEEDED, "too many"), 1_000)
+                        .statuses())
+                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 1, 2, List.of(), "too many"));
         registry.due(6_000);
-        assertThat(registry.refused(ID, new Refusal(0x97, "too many"), 6_000).statuses())
+        assertThat(registry.refused(ID, new Refusal(ReasonCode.QUOTA_EXCEEDED, "too many"), 6_000)
+                        .statuses())
                 .isEmpty();
         registry.due(16_000);
         assertThat(registry.resolved(ID, filter(2, "here", 0, 1), 16_000).statuses())
-                .containsExactly(new Status(ID, Set.of(EdgeId.of("e")), 2, 2, List.of(), ""));
+                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 2, 2, List.of(), ""));
     }
 
     @Test
@@ -184,7 +188,7 @@ class FilterRegistryChangesTest {
         touch();
         long now = 0;
         for (long wait : new long[] {5_000, 10_000, 20_000, 40_000, 80_000, 80_000}) {
-            registry.refused(ID, new Refusal(0x97, "too many"), now);
+            registry.refused(ID, new Refusal(ReasonCode.QUOTA_EXCEEDED, "too many"), now);
             now += wait;
             assertThat(registry.due(now - 1).resolutions()).isEmpty();
             assertThat(registry.due(now).resolutions()).hasSize(1);
@@ -192,7 +196,7 @@ class FilterRegistryChangesTest {
         registry.resolved(ID, filter(2, "here", 0, 1), now);
         registry.changed(change(3, "here"), now);
 
-        registry.refused(ID, new Refusal(0x97, "too many"), now);
+        registry.refused(ID, new Refusal(ReasonCode.QUOTA_EXCEEDED, "too many"), now);
         assertThat(registry.due(now + 5_000).resolutions()).hasSize(1);
     }
 
@@ -200,7 +204,7 @@ class FilterRegistryChangesTest {
     void shouldRefuseWhoComesWhenAReferenceIsGoneAndKeepWhoIsThere() {
         touch();
         Interest late = new Interest(ID, TopicFilter.parse("air/#"), EdgeId.of("late"));
-        registry.join(new Request(late, 2, new Input(0, 2)), "a");
+        registry.join(new Request(late, 2, new InputOffset(0, 2)), "a");
 
         Decision decision = registry.resolved(ID, without("zone/gone", filter(2, "here", 0)), 0);
 
@@ -222,7 +226,7 @@ class FilterRegistryChangesTest {
         registry.join(request(ID, 1), "a");
         registry.resolved(ID, filter(9, "here", 0), 0);
 
-        Reaction reaction = registry.changed(WorldChange.everything(3), 0);
+        ChangeImpact reaction = registry.changed(WorldChange.everything(3), 0);
 
         assertThat(reaction.decision().resolutions()).hasSize(1);
         assertThat(registry.seen()).isEqualTo(3);
@@ -234,10 +238,10 @@ class FilterRegistryChangesTest {
     void shouldNotKeepForARefusedRequestWhatNobodyHolds() {
         touch();
         registry.resolved(ID, without("zone/gone", filter(2, "here", 0)), 0);
-        registry.leave(interest(ID), new Input(0, 1), 1_000);
+        registry.leave(interest(ID), new InputOffset(0, 1), 1_000);
 
         Interest late = new Interest(ID, TopicFilter.parse("air/#"), EdgeId.of("late"));
-        registry.join(new Request(late, 2, new Input(0, 2)), "a");
+        registry.join(new Request(late, 2, new InputOffset(0, 2)), "a");
         registry.due(1_100);
 
         assertThat(registry.size()).isZero();

@@ -9,7 +9,9 @@ import static io.hereabouts.resolver.filters.SampleFilters.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.resolver.filters.Reply.Outcome;
+import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +32,7 @@ class FilterRegistryTest {
         assertThat(second.resolutions()).isEmpty();
         assertThat(second.replies()).singleElement().satisfies(reply -> {
             Refusal refusal = Objects.requireNonNull(reply.refusal());
-            assertThat(refusal.reasonCode()).isEqualTo(0x83);
+            assertThat(refusal.reasonCode().code()).isEqualTo(0x83);
             assertThat(refusal.reason()).contains("same handle").contains(ID.value());
         });
         assertThat(registry.join(request(ID, 3), "a").replies())
@@ -47,7 +49,7 @@ class FilterRegistryTest {
     @Test
     void shouldFreeTheHandleWhenTheNeighborhoodIsGone() {
         registry.join(request(ID, 1), "a");
-        registry.refused(ID, new Refusal(0x83, "unknown"), 0);
+        registry.refused(ID, new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "unknown"), 0);
 
         assertThat(registry.size()).isZero();
         assertThat(registry.join(request(SAME_HANDLE, 2), "b").resolutions()).hasSize(1);
@@ -57,7 +59,7 @@ class FilterRegistryTest {
     void shouldKeepSlicesForTheTimeSetAndNoLonger() {
         registry.join(request(ID, 1), "a");
         registry.resolved(ID, filter(0, 1), 0);
-        registry.leave(interest(ID), new Input(0, 1), 1_000);
+        registry.leave(interest(ID), new InputOffset(0, 1), 1_000);
 
         assertThat(registry.due(1_099).isEmpty()).isTrue();
         assertThat(registry.due(1_100).writes())
@@ -71,7 +73,7 @@ class FilterRegistryTest {
     void shouldKeepSlicesThatAreWantedAgain() {
         registry.join(request(ID, 1), "a");
         registry.resolved(ID, filter(0, 1), 0);
-        registry.leave(interest(ID), new Input(0, 1), 1_000);
+        registry.leave(interest(ID), new InputOffset(0, 1), 1_000);
         registry.join(request(ID, 2), "a");
 
         assertThat(registry.due(Long.MAX_VALUE).isEmpty()).isTrue();
@@ -80,8 +82,8 @@ class FilterRegistryTest {
     @Test
     void shouldRemoveWhatANewResolutionNoLongerConcerns() {
         FilterInventory inventory = new FilterInventory(id -> true);
-        inventory.slicePut(0, ID, new Stamp(1, 1), 1, 2, 7);
-        inventory.slicePut(3, ID, new Stamp(1, 1), 1, 2, 7);
+        inventory.slicePut(0, ID, new EpochVersion(1, 1), 1, 2, 7);
+        inventory.slicePut(3, ID, new EpochVersion(1, 1), 1, 2, 7);
         FilterRegistry next = registry(inventory, 2);
         next.reconcile(Map.of(), 7, 0);
 
@@ -102,10 +104,10 @@ class FilterRegistryTest {
     @Test
     void shouldRelyOnCompleteSlicesThatAreHeld() {
         FilterInventory inventory = new FilterInventory(id -> true);
-        inventory.slicePut(0, ID, new Stamp(1, 1), 1, 2, 7);
-        inventory.slicePut(1, ID, new Stamp(1, 1), 1, 2, 7);
-        inventory.interestPut(0, interest(ID), new Stamp(1, 1));
-        inventory.interestPut(1, interest(ID), new Stamp(1, 1));
+        inventory.slicePut(0, ID, new EpochVersion(1, 1), 1, 2, 7);
+        inventory.slicePut(1, ID, new EpochVersion(1, 1), 1, 2, 7);
+        inventory.interestPut(0, interest(ID), new EpochVersion(1, 1));
+        inventory.interestPut(1, interest(ID), new EpochVersion(1, 1));
         FilterRegistry next = registry(inventory, 2);
 
         assertThat(next.reconcile(Map.of(interest(ID), "a"), 7, 0).isEmpty()).isTrue();
@@ -119,7 +121,7 @@ class FilterRegistryTest {
     @Test
     void shouldNotRelyOnSlicesOfAnUnfinishedResolution() {
         FilterInventory inventory = new FilterInventory(id -> true);
-        inventory.slicePut(0, ID, new Stamp(1, 1), 1, 2, 7);
+        inventory.slicePut(0, ID, new EpochVersion(1, 1), 1, 2, 7);
         FilterRegistry next = registry(inventory, 2);
 
         assertThat(next.reconcile(Map.of(interest(ID), "a"), 7, 0).resolutions())

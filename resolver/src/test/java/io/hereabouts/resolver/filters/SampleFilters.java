@@ -6,6 +6,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.resolver.world.Footprint;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.WorldChange;
@@ -52,7 +53,7 @@ final class SampleFilters {
     }
 
     static Request request(NeighborhoodId id, long requestId) {
-        return new Request(interest(id), requestId, new Input(0, requestId));
+        return new Request(interest(id), requestId, new InputOffset(0, requestId));
     }
 
     static Interest interest(NeighborhoodId id) {

@@ -93,7 +93,7 @@ final class SimulatedEdges {
         }
     }
 
-    void take(Status status) {
+    void take(StatusUpdate status) {
         for (EdgeId edge : status.edges()) {
             told.put(
                     new Told(edge, status.neighborhood()),

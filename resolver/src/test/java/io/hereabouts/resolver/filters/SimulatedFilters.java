@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedFilters {
 
     private final List<Write> log = new ArrayList<>();
-    private final Map<String, Stamp> newest = new HashMap<>();
+    private final Map<String, EpochVersion> newest = new HashMap<>();
     private final Map<String, String> live = new TreeMap<>();
     private final Map<String, String> last = new TreeMap<>();
     /** Writes of former owners that have not arrived yet. */
@@ -88,7 +88,7 @@ final class SimulatedFilters {
         log.add(write);
         String key = key(write);
         set(last, key, value(write));
-        int order = write.stamp().compareTo(newest.getOrDefault(key, Stamp.NONE));
+        int order = write.stamp().compareTo(newest.getOrDefault(key, EpochVersion.NONE));
         if (order > 0 || (order == 0 && value(write) == null)) {
             newest.put(key, write.stamp());
             set(live, key, value(write));
@@ -97,7 +97,7 @@ final class SimulatedFilters {
 
     /** As {@link #append}, by an owner who must never write anything that is not newer than what is there. */
     private void appendInOrder(Write write) {
-        assertThat(write.stamp()).as("%s", write).isGreaterThan(newest.getOrDefault(key(write), Stamp.NONE));
+        assertThat(write.stamp()).as("%s", write).isGreaterThan(newest.getOrDefault(key(write), EpochVersion.NONE));
         if (write instanceof Write.PutInterest put
                 && !put.interest().neighborhood().isEverywhere()) {
             assertThat(live)

@@ -6,8 +6,10 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.resolver.world.UnknownReferences;
 import io.hereabouts.resolver.world.WorldChange;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -115,7 +117,7 @@ final class SimulatedOwner {
         long offset = next++;
         SimulatedEdges.Said said = edges.said(offset);
         Interest interest = said.interest();
-        Input input = new Input(0, offset);
+        InputOffset input = new InputOffset(0, offset);
         unfinished.add(offset);
         if (said.requestId() != null) {
             Request request = new Request(interest, said.requestId(), input);
@@ -155,9 +157,11 @@ final class SimulatedOwner {
         resolving.remove(id);
         boolean refuses = strict.contains(id) && !found.orElseThrow().unknown().isEmpty();
         if (id.equals(SimulatedWorld.REFUSED) || refuses) {
-            perform(registry.refused(id, new Refusal(0x83, "unknown"), now), writes);
+            perform(
+                    registry.refused(id, new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "unknown"), now),
+                    writes);
         } else if (world.isUnavailable() && nobodyWaits(id)) {
-            perform(registry.refused(id, new Refusal(0x97, "unavailable"), now), writes);
+            perform(registry.refused(id, new Refusal(ReasonCode.QUOTA_EXCEEDED, "unavailable"), now), writes);
         } else {
             resolved(id, found.orElseThrow(), now, writes);
         }
@@ -232,7 +236,7 @@ final class SimulatedOwner {
 
     private void reply(Reply reply) {
         Interest interest = reply.request().interest();
-        Input input = reply.request().input();
+        InputOffset input = reply.request().input();
         if (input != null) {
             unfinished.remove(input.offset());
         }

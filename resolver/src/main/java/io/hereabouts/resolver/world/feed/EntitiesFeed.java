@@ -11,6 +11,8 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.PropertiesHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -43,125 +46,127 @@ import org.slf4j.LoggerFactory;
 public final class EntitiesFeed implements AutoCloseable, HealthCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntitiesFeed.class);
-    private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final InMemoryWorld world;
     private final MeterRegistry meters;
-    private final WholeTopic topic;
-    private final EndOffsetsReader committed;
-    private final EndOffsetsReader written;
-    /** Open when the world has what the topic held, or never will have it. */
-    private final CountDownLatch settled = new CountDownLatch(1);
+    private final List<TopicPartition> partitions;
+    private final TopicReader reader;
+    private final TopicFollower follower;
 
-    private final Thread thread = new Thread(this::run, "hereabouts-entities");
+    // These two only ask for end offsets: on a consumer that polls, the request would wait behind a fetch.
+    private final TopicReader committed;
+    private final TopicReader written;
 
-    private volatile boolean closing;
-    private volatile boolean ended;
+    private final CountDownLatch loadedOrStopped = new CountDownLatch(1);
+    private volatile boolean stopped;
     private long skipped;
-    private ChangeSetAssembler assembly = new ChangeSetAssembler();
+    private ChangeSetAssembler assembler = new ChangeSetAssembler();
     private @Nullable Barrier barrier;
 
     private EntitiesFeed(KafkaConnection kafka, TopicCatalogue topics, InMemoryWorld world, MeterRegistry meters) {
         this.world = world;
         this.meters = meters;
+        this.partitions = partitions(topics);
         Map<String, Object> settings = kafka.committedConsumer("hereabouts-entities");
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 20_000);
-        List<TopicPartition> partitions = WholeTopic.partitions(topics.entities(), topics.entityPartitions());
-        this.topic = new WholeTopic(settings, partitions);
-        this.committed = new EndOffsetsReader(kafka.committedConsumer("hereabouts-entities-committed"), partitions);
-        this.written = new EndOffsetsReader(kafka.consumer("hereabouts-entities-written"), partitions);
-        thread.setDaemon(true);
+        this.reader = TopicReader.openUnfiltered(settings).assign(partitions);
+        this.committed = TopicReader.open(kafka.committedConsumer("hereabouts-entities-committed"))
+                .assign(partitions);
+        this.written =
+                TopicReader.open(kafka.consumer("hereabouts-entities-written")).assign(partitions);
+        this.follower = new TopicFollower(reader, new FeedTask());
     }
 
     /** Starts to feed the world, which nobody else may change from now on. */
     public static EntitiesFeed start(
             KafkaConnection kafka, TopicCatalogue topics, InMemoryWorld world, MeterRegistry meters) {
         EntitiesFeed feed = new EntitiesFeed(kafka, topics, world, meters);
-        feed.thread.start();
+        feed.follower.start();
         return feed;
     }
 
+    /** All partitions of {@code entities}. */
+    static List<TopicPartition> partitions(TopicCatalogue topics) {
+        return IntStream.range(0, topics.entityPartitions())
+                .mapToObj(partition -> new TopicPartition(topics.entities(), partition))
+                .toList();
+    }
+
     /**
-     * A number that grows with each record, and is at least the version of a world that has read the topic to these
-     * ends.
+     * A number that grows with each record, and is at least the version of a world that has read the topic to these end offsets.
      */
     static long version(Map<TopicPartition, Long> ends) {
         return ends.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /**
-     * Waits until the world has all that the topic held when the feed was started; false if it took longer, or the
-     * thread that reads has ended, for want of memory perhaps.
+     * Waits until the world has all that the topic held when the feed was started; false if it took longer, or the follower has died.
      */
     public boolean awaitReady(Duration atMost) throws InterruptedException {
-        return settled.await(atMost.toMillis(), TimeUnit.MILLISECONDS) && !ended;
+        return loadedOrStopped.await(atMost.toMillis(), TimeUnit.MILLISECONDS) && !stopped;
     }
 
     @Override
     public Optional<String> dead() {
-        return ended && !closing ? Optional.of("the thread " + thread.getName() + " has ended") : Optional.empty();
+        return follower.dead();
     }
 
     @Override
     public List<String> notReady() {
-        return settled.getCount() == 0 ? List.of() : List.of("the entities are being read from Kafka");
+        return loadedOrStopped.getCount() == 0 ? follower.notReady() : List.of("loading the entities from Kafka");
     }
 
-    private void run() {
-        try {
-            loadAndFollow();
-        } finally {
-            ended = true;
-            settled.countDown();
-        }
-    }
+    private final class FeedTask implements TopicFollower.Task {
 
-    private void loadAndFollow() {
-        while (!closing && settled.getCount() > 0) {
-            try {
+        @Override
+        public void poll() {
+            if (loadedOrStopped.getCount() > 0) {
                 load();
-            } catch (KafkaException e) {
-                retry(e);
-            } catch (RuntimeException e) {
-                bug("entities cannot be loaded, begins again", e);
+            } else {
+                follow();
             }
         }
-        while (!closing) {
-            try {
-                follow();
-            } catch (KafkaException e) {
-                retry(e);
-            } catch (RuntimeException e) {
-                bug("a batch of entities is passed over", e);
+
+        @Override
+        public void onError(RuntimeException error) {
+            if (!(error instanceof KafkaException)) {
+                countDropped("bad_batch");
             }
+        }
+
+        @Override
+        public void onStop(@Nullable Throwable cause) {
+            stopped = true;
+            loadedOrStopped.countDown();
+            committed.close();
+            written.close();
         }
     }
 
     private void load() {
-        assembly = new ChangeSetAssembler();
+        assembler = new ChangeSetAssembler();
         barrier = null;
-        if (topic.readToEnd(this::read, () -> closing).isEmpty()) {
-            return;
-        }
+        reader.seekToBeginning(partitions);
+        reader.readToEnd(this::read);
         ChangeSet.Builder all = ChangeSet.builder();
         long version = 0;
-        while (!closing) {
+        while (true) {
             for (Numbered next = next(); next != null; next = next()) {
                 next.changes().upserts().values().forEach(all::upsert);
                 next.changes().deletes().forEach(all::delete);
                 version = next.version();
             }
-            if (assembly.last() == 0) {
+            if (assembler.last() == 0) {
                 world.apply(all.build(), version);
-                settled.countDown();
+                loadedOrStopped.countDown();
                 return;
             }
-            topic.next().forEach(this::read);
+            reader.poll().forEach(this::read);
         }
     }
 
     private void follow() {
-        topic.next().forEach(this::read);
+        reader.poll().forEach(this::read);
         for (Numbered next = next(); next != null; next = next()) {
             world.apply(next.changes(), next.version());
         }
@@ -169,22 +174,22 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
 
     /** The next change set, if it is whole and no earlier one can still come; null if there is none yet. */
     private @Nullable Numbered next() {
-        if (assembly.last() == 0) {
+        if (assembler.last() == 0) {
             return null;
         }
         Barrier reached = barrier;
         if (reached == null) {
-            reached = new Barrier(assembly.last(), committed.now());
+            reached = new Barrier(assembler.last(), committed.endOffsets());
             barrier = reached;
         }
-        if (!reached.isBehind(topic.positions())) {
+        if (!reader.hasReached(reached.ends())) {
             return null;
         }
-        Numbered next = assembly.next(reached.known());
+        Numbered next = assembler.next(reached.known());
         if (next == null) {
             barrier = null;
             // no transaction is open: what is missing of the last one does not come any more
-            return version(reached.ends()) == version(written.now()) ? assembly.force() : null;
+            return version(reached.ends()) == version(written.endOffsets()) ? assembler.force() : null;
         }
         if (next.version() == reached.known()) {
             barrier = null;
@@ -198,11 +203,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
      * @param known the last change set that was known of by then
      * @param ends of what was committed in each partition after that
      */
-    private record Barrier(long known, Map<TopicPartition, Long> ends) {
-        boolean isBehind(Map<TopicPartition, Long> positions) {
-            return ends.entrySet().stream().allMatch(end -> positions.getOrDefault(end.getKey(), 0L) >= end.getValue());
-        }
-    }
+    private record Barrier(long known, Map<TopicPartition, Long> ends) {}
 
     private void read(ConsumerRecord<byte[], byte[]> record) {
         if (record.key() != null && Keys.isProbe(record.key())) {
@@ -212,14 +213,14 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         try {
             header = ChangeSetHeader.of(record.headers())
                     .orElseThrow(() -> new UndecodableException("not of a change set of a world in memory"));
-            assembly.add(header, change(record));
+            assembler.add(header, change(record));
         } catch (UndecodableException | IllegalArgumentException e) {
             if (header != null) {
-                assembly.add(header, changes -> {});
+                assembler.add(header, changes -> {});
             }
             if (skipped++ == 0) {
                 LOG.warn(
-                        "skips records that are not entities, such as {} of partition {} of {}: {}",
+                        "Skipping records that are not entities, such as offset {} of partition {} of {}: {}",
                         record.offset(),
                         record.partition(),
                         record.topic(),
@@ -247,36 +248,8 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         meters.counter("hereabouts.resolver.dropped", "reason", reason).increment();
     }
 
-    private void retry(KafkaException e) {
-        LOG.warn("entities cannot be read, tries again: {}", e.toString());
-        pause();
-    }
-
-    /** Reports a bug. The thread goes on all the same, or the world would stand still. */
-    private void bug(String consequence, RuntimeException e) {
-        countDropped("bad_batch");
-        LOG.error(consequence, e);
-        pause();
-    }
-
-    private void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(RETRY.toMillis());
-        } catch (InterruptedException interrupted) {
-            closing = true;
-        }
-    }
-
     @Override
     public void close() {
-        closing = true;
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        topic.close();
-        committed.close();
-        written.close();
+        follower.close();
     }
 }

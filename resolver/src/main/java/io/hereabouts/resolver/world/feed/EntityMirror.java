@@ -7,8 +7,8 @@ import io.hereabouts.resolver.world.postgis.EntityReplica;
 import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
@@ -67,10 +67,8 @@ public final class EntityMirror implements EntityReplica {
         deleted = 0;
         // what was written before the connection was lost is to be read again
         writer.flush();
-        try (WholeTopic entities = new WholeTopic(
-                kafka.consumer("hereabouts-entities-mirror"),
-                WholeTopic.partitions(topics.entities(), topics.entityPartitions()))) {
-            entities.readToEnd(record -> note(record, records), () -> false);
+        try (TopicReader entities = TopicReader.open(kafka.consumer("hereabouts-entities-mirror"))) {
+            entities.assign(EntitiesFeed.partitions(topics)).readToEnd(record -> note(record, records));
         }
     }
 
@@ -87,11 +85,10 @@ public final class EntityMirror implements EntityReplica {
     }
 
     private static void note(ConsumerRecord<byte[], byte[]> record, Records records) {
-        if (record.key() != null && !Keys.isProbe(record.key())) {
-            records.add(
-                    new String(record.key(), StandardCharsets.UTF_8),
-                    record.value() == null ? null : categories(record.value()));
-        }
+
+        records.add(
+                new String(record.key(), StandardCharsets.UTF_8),
+                record.value() == null ? null : categories(record.value()));
     }
 
     /** The categories in a record; none if it cannot be read or has a geometry, so that it is written anew. */

@@ -8,6 +8,7 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.PropertiesHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
@@ -32,25 +33,27 @@ import org.slf4j.LoggerFactory;
  * version of its own, so that every {@link EntitiesFeed} applies the same change sets in the same order, each as a
  * whole.
  *
- * <p>There is one writer at a time. A second one ends the first, whose unfinished change set is then not made. For one
+ * <p>There is one writer at a time. A second one fences the first, whose open transaction is aborted. For one
  * thread.
  */
 public final class WorldWriter implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WorldWriter.class);
-    private static final Duration VISIBLE_WITHIN = Duration.ofSeconds(10);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
+    private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
     private final TopicCatalogue topics;
-    private final EndOffsetsReader written;
-    private final EndOffsetsReader committed;
+    private final TopicReader written;
+    private final TopicReader committed;
     private final KafkaProducer<byte[], byte[]> producer;
 
     private WorldWriter(KafkaConnection kafka, TopicCatalogue topics) {
         this.topics = topics;
-        List<TopicPartition> partitions = WholeTopic.partitions(topics.entities(), topics.entityPartitions());
-        this.written = new EndOffsetsReader(kafka.consumer("hereabouts-world-written"), partitions);
-        this.committed = new EndOffsetsReader(kafka.committedConsumer("hereabouts-world-committed"), partitions);
+        List<TopicPartition> partitions = EntitiesFeed.partitions(topics);
+        this.written =
+                TopicReader.open(kafka.consumer("hereabouts-world-written")).assign(partitions);
+        this.committed = TopicReader.open(kafka.committedConsumer("hereabouts-world-committed"))
+                .assign(partitions);
         Map<String, Object> settings = kafka.producer("hereabouts-world");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * KafkaConnection.MAX_FILTER_RECORD_BYTES);
@@ -86,7 +89,7 @@ public final class WorldWriter implements AutoCloseable {
         if (changes.isEmpty()) {
             return 0;
         }
-        ChangeSetHeader header = new ChangeSetHeader(EntitiesFeed.version(written.now()) + 1, changes.size());
+        ChangeSetHeader header = new ChangeSetHeader(EntitiesFeed.version(written.endOffsets()) + 1, changes.size());
         Map<TopicPartition, Long> offsets = new ConcurrentHashMap<>();
         try {
             producer.beginTransaction();
@@ -124,22 +127,22 @@ public final class WorldWriter implements AutoCloseable {
 
     /** Waits until the commit can be read: Kafka confirms it before it has marked all partitions. */
     private void awaitVisible(Map<TopicPartition, Long> offsets) {
-        long end = System.nanoTime() + VISIBLE_WITHIN.toNanos();
+        long end = System.nanoTime() + VISIBILITY_TIMEOUT.toNanos();
         try {
             while (System.nanoTime() < end) {
-                Map<TopicPartition, Long> ends = committed.now();
+                Map<TopicPartition, Long> ends = committed.endOffsets();
                 if (offsets.entrySet().stream().allMatch(o -> ends.getOrDefault(o.getKey(), 0L) > o.getValue())) {
                     return;
                 }
-                LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         } catch (KafkaException e) {
             // the change is made: whoever called must not hear that it is not
-            LOG.debug("Kafka does not say what readers see", e);
+            LOG.debug("Failed to read the last stable offsets", e);
         }
         LOG.warn(
-                "the world was changed, but readers will see that later than {} s from now",
-                VISIBLE_WITHIN.toSeconds());
+                "The change set is committed, but was not visible to readers within {} s",
+                VISIBILITY_TIMEOUT.toSeconds());
     }
 
     private ProducerRecord<byte[], byte[]> record(EntityId id, byte @Nullable [] value, ChangeSetHeader header) {

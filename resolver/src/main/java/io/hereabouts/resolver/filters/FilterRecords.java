@@ -1,0 +1,100 @@
+package io.hereabouts.resolver.filters;
+
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.avro.FilterInterest;
+import io.hereabouts.schemas.avro.Slice;
+import io.hereabouts.schemas.kafka.EpochVersionHeaders;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns a {@link Write} into a record of {@code filters}, and reads such records. Removals carry their stamp in two
+ * headers. No state.
+ */
+final class FilterRecords {
+
+    private FilterRecords() {}
+
+    static ProducerRecord<byte[], byte[]> toRecord(String topic, Write write) {
+        if (write instanceof Write.PutSlice put) {
+            Slice value = new Slice(
+                    put.stamp().epoch(),
+                    put.stamp().version(),
+                    put.filter().worldVersion(),
+                    put.filter().total(),
+                    put.slice().count(),
+                    put.slice().ids().duplicate());
+            return record(topic, write, Keys.slice(put.neighborhood()), Framing.encode(value));
+        }
+        if (write instanceof Write.PutInterest put) {
+            FilterInterest value =
+                    new FilterInterest(put.stamp().epoch(), put.stamp().version(), put.requestId());
+            return record(topic, write, Keys.filterInterest(put.interest()), Framing.encode(value));
+        }
+        if (write instanceof Write.DropSlice drop) {
+            return record(topic, write, Keys.slice(drop.neighborhood()), null);
+        }
+        return record(topic, write, Keys.filterInterest(((Write.DropInterest) write).interest()), null);
+    }
+
+    /**
+     * Hands the record to {@code listener}; probes and owner records are skipped.
+     *
+     * @throws UndecodableException if it is not a record of {@code filters}
+     */
+    static void read(ConsumerRecord<byte[], byte[]> record, FilterListener listener) throws UndecodableException {
+        byte[] key = record.key();
+        byte[] value = record.value();
+        int partition = record.partition();
+        if (key == null) {
+            throw new UndecodableException("no key");
+        }
+        if (Keys.isProbe(key) || Keys.isOwner(key)) {
+            return;
+        }
+        if (Keys.isSlice(key)) {
+            NeighborhoodId neighborhood = Keys.parseSlice(key);
+            if (value == null) {
+                listener.sliceGone(partition, neighborhood, stampOf(record.headers()));
+            } else {
+                Slice s = Framing.decode(value, Slice.class);
+                EpochVersion stamp = new EpochVersion(s.getOwnerEpoch(), s.getVersion());
+                listener.slicePut(partition, neighborhood, stamp, s.getCount(), s.getTotal(), s.getWorldVersion());
+            }
+        } else if (Keys.isFilterInterest(key)) {
+            Interest interest = Keys.parseFilterInterest(key);
+            if (value == null) {
+                listener.interestGone(partition, interest, stampOf(record.headers()));
+            } else {
+                FilterInterest i = Framing.decode(value, FilterInterest.class);
+                listener.interestPut(partition, interest, new EpochVersion(i.getOwnerEpoch(), i.getVersion()));
+            }
+        } else {
+            throw new UndecodableException("key is neither a slice's nor an interest's");
+        }
+    }
+
+    private static ProducerRecord<byte[], byte[]> record(
+            String topic, Write write, byte[] key, byte @Nullable [] value) {
+        List<Header> headers = value != null
+                ? List.of()
+                : EpochVersionHeaders.headers(
+                        write.stamp().epoch(), write.stamp().version());
+        return new ProducerRecord<>(topic, write.partition(), key, value, headers);
+    }
+
+    /** A removal without a stamp, by hand perhaps, is older than everything. */
+    private static EpochVersion stampOf(Headers headers) {
+        return new EpochVersion(
+                EpochVersionHeaders.epoch(headers).orElse(EpochVersion.NONE.epoch()),
+                EpochVersionHeaders.version(headers).orElse(EpochVersion.NONE.version()));
+    }
+}

@@ -1,0 +1,174 @@
+package io.hereabouts.resolver.filters;
+
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.NeighborhoodStatus;
+import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.avro.specific.SpecificRecord;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends edges the replies to their requests, and status updates. A send to a Kafka topic that does not exist blocks its
+ * caller, and an edge may have been removed. So replies have a thread and a producer of their own, and go only to topics
+ * that existed within the last seconds. A reply that cannot be sent is counted and dropped: a live edge retries its request.
+ *
+ * <p>{@link #send} is thread-safe and does not block.
+ */
+final class ReplyWriter implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplyWriter.class);
+    private static final long EXISTS_TTL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MISSING_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int DESCRIBE_TIMEOUT_MS = 2_000;
+
+    private final TopicCatalogue topics;
+    private final FilterMetrics metrics;
+    private final Admin admin;
+    private final KafkaProducer<byte[], byte[]> producer;
+    private final BlockingQueue<QueuedReply> queue = new LinkedBlockingQueue<>();
+    private final Map<EdgeId, TopicCheck> topicChecks = new HashMap<>();
+    private final Thread thread = new Thread(this::run, "hereabouts-resolver-replies");
+
+    private ReplyWriter(KafkaConnection kafka, TopicCatalogue topics, FilterMetrics metrics) {
+        this.topics = topics;
+        this.metrics = metrics;
+        this.admin = Admin.create(kafka.base("hereabouts-resolver-edges"));
+        Map<String, Object> settings = kafka.producer("hereabouts-resolver-replies");
+        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 2_000);
+        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 5_000);
+        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 10_000);
+        this.producer = new KafkaProducer<>(settings);
+        thread.setDaemon(true);
+    }
+
+    static ReplyWriter start(KafkaConnection kafka, TopicCatalogue topics, FilterMetrics metrics) {
+        ReplyWriter writer = new ReplyWriter(kafka, topics, metrics);
+        writer.thread.start();
+        return writer;
+    }
+
+    /**
+     * Queues a reply.
+     *
+     * @param finished called once, when Kafka has acknowledged it or it is dropped
+     */
+    void send(EdgeId edge, Resolved resolved, Runnable finished) {
+        byte[] key =
+                ByteBuffer.allocate(Long.BYTES).putLong(resolved.getRequestId()).array();
+        queue.add(new QueuedReply(edge, key, resolved, finished));
+    }
+
+    /** Queues a status update, behind the earlier replies. */
+    void sendStatus(EdgeId edge, NeighborhoodStatus status) {
+        queue.add(new QueuedReply(edge, status.getNeighborhood().getBytes(StandardCharsets.UTF_8), status, () -> {}));
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                QueuedReply reply = queue.take();
+                try {
+                    deliver(reply);
+                } catch (RuntimeException | Error e) {
+                    // a bug or a lack of memory, which must not keep the later replies waiting for ever
+                    LOG.error("Failed to send a reply to edge {}", reply.edge, e);
+                    drop(reply, "reply_failed");
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("Reply writer has stopped");
+        }
+    }
+
+    private void deliver(QueuedReply reply) throws InterruptedException {
+        if (!topicExists(reply.edge)) {
+            drop(reply, "edge_gone");
+            return;
+        }
+        try {
+            var unused = producer.send(
+                    new ProducerRecord<>(topics.deliveries(reply.edge), 0, reply.key, Framing.encode(reply.record)),
+                    (ack, failure) -> {
+                        if (failure == null) {
+                            reply.finished.run();
+                        } else {
+                            LOG.warn("Failed to send a reply to edge {}: {}", reply.edge, failure.toString());
+                            drop(reply, "reply_failed");
+                        }
+                    });
+        } catch (KafkaException e) {
+            LOG.warn("Failed to send a reply to edge {}: {}", reply.edge, e.toString());
+            topicChecks.remove(reply.edge);
+            drop(reply, "reply_failed");
+        }
+    }
+
+    private void drop(QueuedReply reply, String reason) {
+        metrics.dropped(reason);
+        try {
+            reply.finished.run();
+        } catch (RuntimeException | Error e) {
+            LOG.error("Failed to finish the request of edge {}", reply.edge, e);
+        }
+    }
+
+    private boolean topicExists(EdgeId edge) throws InterruptedException {
+        long now = System.nanoTime();
+        TopicCheck last = topicChecks.get(edge);
+        if (last == null || now - last.at > (last.topicExists ? EXISTS_TTL_NANOS : MISSING_TTL_NANOS)) {
+            last = new TopicCheck(describe(topics.deliveries(edge)), now);
+            topicChecks.put(edge, last);
+        }
+        return last.topicExists;
+    }
+
+    private boolean describe(String topic) throws InterruptedException {
+        try {
+            admin.describeTopics(List.of(topic), new DescribeTopicsOptions().timeoutMs(DESCRIBE_TIMEOUT_MS))
+                    .allTopicNames()
+                    .get(DESCRIBE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                LOG.warn("Failed to describe Kafka topic {}: {}", topic, String.valueOf(e.getCause()));
+            }
+            return false;
+        } catch (TimeoutException e) {
+            LOG.warn("Timed out describing Kafka topic {} after {} ms", topic, DESCRIBE_TIMEOUT_MS);
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        producer.close(Duration.ofSeconds(2));
+        admin.close(Duration.ofSeconds(2));
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
+    private record QueuedReply(EdgeId edge, byte[] key, SpecificRecord record, Runnable finished) {}
+
+    private record TopicCheck(boolean topicExists, long at) {}
+}

@@ -1,0 +1,152 @@
+package io.hereabouts.resolver.filters;
+
+import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.resolver.filters.Decision.Resolve;
+import io.hereabouts.resolver.world.Footprint;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Resolves descriptors against the world on a pool of threads. Every outcome, failures included, becomes a filter or a refusal. Thread-safe. */
+public final class ResolutionExecutor implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ResolutionExecutor.class);
+
+    /** Leaves space for the other fields of a slice and for its key. */
+    private static final int MAX_SLICE_BYTES = KafkaConnection.MAX_FILTER_RECORD_BYTES - 1_024;
+
+    /**
+     * Has generous limits: the edge enforces its own on what clients send, and a canonical text may be longer than
+     * that.
+     */
+    private static final DescriptorParser PARSER =
+            new DescriptorParser(new DescriptorLimits(16 * 1024 * 1024, 10_000, 1_000_000, 100_000, 400));
+
+    private final WorldModel world;
+    private final int partitions;
+    private final FilterMetrics metrics;
+    private final int threads;
+    private final ExecutorService workers;
+
+    /** @param partitions of {@code filters} */
+    public ResolutionExecutor(WorldModel world, int partitions, int threads, FilterMetrics metrics) {
+        this.world = world;
+        this.partitions = partitions;
+        this.threads = threads;
+        this.metrics = metrics;
+        AtomicInteger number = new AtomicInteger();
+        this.workers = Executors.newFixedThreadPool(threads, work -> {
+            Thread worker = new Thread(work, "hereabouts-resolver-worker-" + number.incrementAndGet());
+            worker.setDaemon(true);
+            return worker;
+        });
+    }
+
+    WorldModel world() {
+        return world;
+    }
+
+    /** How many threads may refresh neighborhoods; the others stay free for requests. */
+    int refreshThreads() {
+        return Math.max(1, threads / 2);
+    }
+
+    /** Runs a task that calls {@link #resolve} on the pool. */
+    void execute(Runnable task) {
+        workers.execute(task);
+    }
+
+    /** The version of the world; 0 if it cannot be asked. */
+    long worldVersion() {
+        try {
+            return world.version();
+        } catch (WorldUnavailableException e) {
+            LOG.warn("The world model is unavailable: {}", e.getMessage());
+            return 0;
+        }
+    }
+
+    /** What a neighborhood depends on that another resolver has resolved. */
+    static Footprint footprint(String descriptor) {
+        try {
+            return Footprint.unknown(PARSER.parse(descriptor));
+        } catch (InvalidDescriptorException e) {
+            // no change of the world makes it resolvable
+            return new Footprint(Set.of(), List.of());
+        }
+    }
+
+    /** Calls exactly one of the two, whatever the world throws; what that one throws is passed on. */
+    void resolve(Resolve resolve, Consumer<SpatialFilter> resolved, Consumer<Refusal> refused) {
+        long begin = System.nanoTime();
+        String descriptor = resolve.descriptor();
+        SpatialFilter filter;
+        try {
+            filter = SpatialFilter.of(world.resolve(PARSER.parse(descriptor), resolve.unknown()), partitions);
+            if (filter.largestSliceBytes() > MAX_SLICE_BYTES) {
+                throw new TooLargeException("$: the neighborhood's " + filter.total() + " entities need "
+                        + filter.largestSliceBytes() + " bytes in one partition, the limit is " + MAX_SLICE_BYTES);
+            }
+        } catch (InvalidDescriptorException e) {
+            refuse("invalid", begin, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e, refused);
+            return;
+        } catch (UnresolvableException e) {
+            ReasonCode code = e.reason() == UnresolvableException.Reason.UNKNOWN_REFERENCE
+                    ? ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR
+                    : ReasonCode.QUOTA_EXCEEDED;
+            refuse(e.reason().name().toLowerCase(Locale.ROOT), begin, code, e, refused);
+            return;
+        } catch (TooLargeException e) {
+            refuse("too_large", begin, ReasonCode.QUOTA_EXCEEDED, e, refused);
+            return;
+        } catch (WorldUnavailableException e) {
+            LOG.warn("The world model is unavailable: {}", e.getMessage());
+            refuse("unavailable", begin, ReasonCode.QUOTA_EXCEEDED, e, refused);
+            return;
+        } catch (VirtualMachineError e) {
+            LOG.error("Out of memory while resolving {}", descriptor, e);
+            TooLargeException tooLarge =
+                    new TooLargeException("$: resolving the neighborhood takes more memory than the resolver has");
+            refuse("too_large", begin, ReasonCode.QUOTA_EXCEEDED, tooLarge, refused);
+            return;
+        } catch (RuntimeException | Error e) {
+            LOG.error("Failed to resolve {}", descriptor, e);
+            refuse("failed", begin, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e, refused);
+            return;
+        }
+        metrics.resolution("resolved", Duration.ofNanos(System.nanoTime() - begin));
+        resolved.accept(filter);
+    }
+
+    private void refuse(String outcome, long begin, ReasonCode code, Throwable cause, Consumer<Refusal> refused) {
+        metrics.resolution(outcome, Duration.ofNanos(System.nanoTime() - begin));
+        refused.accept(new Refusal(code, String.valueOf(cause.getMessage())));
+    }
+
+    @Override
+    public void close() {
+        workers.shutdownNow();
+    }
+
+    private static final class TooLargeException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        TooLargeException(String message) {
+            super(message);
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.hereabouts.resolver.filters;
+
+import io.hereabouts.resolver.ownership.OwnershipEpoch;
+import io.hereabouts.resolver.ownership.PartitionAssignment;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Begins an {@link OwnershipEpoch}: restores the registry from {@code filters} and the assigned partitions of
+ * {@code interests}, claims the epoch, and only then reconciles the two. For the consumer's thread.
+ */
+public final class StateRestorer {
+
+    /** A claimed epoch and what works for it. */
+    public record Restored(OwnershipEpoch epoch, InterestProcessor processor, TopicFollower filters) {
+
+        /** Ends the epoch; returns when no more is written for it than the producer already has. */
+        public void end() {
+            processor.end();
+            filters.close();
+        }
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(StateRestorer.class);
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue topics;
+    private final Duration linger;
+    private final FilterWriter writer;
+    private final ResolutionExecutor resolutions;
+    private final FilterMetrics metrics;
+
+    /** @param linger how long the slices of a neighborhood stay after its last interest */
+    public StateRestorer(
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            Duration linger,
+            FilterWriter writer,
+            ResolutionExecutor resolutions,
+            FilterMetrics metrics) {
+        this.kafka = kafka;
+        this.topics = topics;
+        this.linger = linger;
+        this.writer = writer;
+        this.resolutions = resolutions;
+        this.metrics = metrics;
+    }
+
+    /**
+     * Restores the state of the assigned partitions, and seeks the consumer to the committed offsets.
+     *
+     * @param lease the session timeout of the consumer
+     * @param cancelled checked while reading
+     * @return null if it was cancelled
+     */
+    public @Nullable Restored restore(
+            KafkaConsumer<?, ?> consumer, PartitionAssignment assignment, Duration lease, BooleanSupplier cancelled) {
+        long begin = System.nanoTime();
+        Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(assignment.owned());
+        FilterInventory inventory = new FilterInventory(assignment::owns);
+        RestoredInterests interests = new RestoredInterests();
+        TopicReader filters = TopicReader.openUnfiltered(kafka.consumer("hereabouts-resolver-filters-follower"));
+        Restored restored = null;
+        try {
+            if (!filters.assign(filterPartitions(filters)).readToEnd(record -> read(record, inventory), cancelled)
+                    || !readInterests(assignment, interests, cancelled)) {
+                filters.close();
+                return null;
+            }
+            OwnershipEpoch epoch =
+                    OwnershipEpoch.next(consumer, assignment, committed, inventory.highestEpoch(), lease);
+            FilterRegistry registry = new FilterRegistry(
+                    inventory,
+                    epoch.number(),
+                    topics.partitions(),
+                    linger.toMillis(),
+                    resolutions.refreshThreads(),
+                    ResolutionExecutor::footprint);
+            InterestProcessor processor =
+                    new InterestProcessor(registry, interests, epoch, writer, resolutions, metrics);
+            restored = new Restored(epoch, processor, follower(filters, record -> read(record, processor), epoch));
+            // before the claim, whose lease may be shorter than the wait for a world that is locked or unreachable
+            long worldVersion = resolutions.worldVersion();
+            epoch.claim(consumer);
+            restored.filters().start();
+            processor.reconcile(worldVersion);
+            WorldChangeFollower.start(resolutions.world(), processor, epoch);
+            metrics.takeover();
+            LOG.info(
+                    "Restored {} of {} partitions of {} in {} ms: epoch {}, {} neighborhoods",
+                    assignment.owned().size(),
+                    assignment.count(),
+                    assignment.topic(),
+                    (System.nanoTime() - begin) / 1_000_000,
+                    epoch.number(),
+                    processor.neighborhoods());
+            return restored;
+        } catch (RuntimeException | Error e) {
+            if (restored == null) {
+                filters.close();
+            } else {
+                restored.end();
+            }
+            throw e;
+        }
+    }
+
+    /** A follower, not yet started, whose every failure fails the epoch: it may have missed a zombie's record. */
+    static TopicFollower follower(
+            TopicReader reader, Consumer<ConsumerRecord<byte[], byte[]>> onRecord, OwnershipEpoch epoch) {
+        return new TopicFollower(reader, new TopicFollower.Task() {
+            @Override
+            public void poll() {
+                reader.poll().forEach(onRecord);
+            }
+
+            @Override
+            public void onError(RuntimeException error) {
+                epoch.fail(error);
+            }
+
+            @Override
+            public void onStop(@Nullable Throwable cause) {
+                if (cause != null) {
+                    epoch.fail(cause);
+                }
+            }
+        });
+    }
+
+    private boolean readInterests(PartitionAssignment assignment, RestoredInterests into, BooleanSupplier cancelled) {
+        try (TopicReader reader = TopicReader.open(kafka.consumer("hereabouts-resolver-restore"))) {
+            return reader.assign(assignment.owned()).readToEnd(into::read, cancelled);
+        }
+    }
+
+    /** Refuses another number of partitions than expected: entities would go where no router looks for them. */
+    private List<TopicPartition> filterPartitions(TopicReader reader) {
+        List<TopicPartition> found = reader.partitionsOf(topics.filters());
+        if (found.size() != topics.partitions()) {
+            throw new KafkaException(
+                    topics.filters() + " has " + found.size() + " partitions, expected " + topics.partitions());
+        }
+        return found;
+    }
+
+    private void read(ConsumerRecord<byte[], byte[]> record, FilterListener reader) {
+        try {
+            FilterRecords.read(record, reader);
+        } catch (UndecodableException e) {
+            metrics.dropped("undecodable_filter");
+            LOG.warn(
+                    "Skipping undecodable offset {} of partition {} of {}: {}",
+                    record.offset(),
+                    record.partition(),
+                    record.topic(),
+                    e.getMessage());
+        }
+    }
+}

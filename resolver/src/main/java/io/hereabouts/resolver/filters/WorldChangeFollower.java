@@ -1,0 +1,62 @@
+package io.hereabouts.resolver.filters;
+
+import io.hereabouts.resolver.ownership.OwnershipEpoch;
+import io.hereabouts.resolver.world.WorldChange;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes each change of the world to an {@link InterestProcessor}, in order, on a thread that ends with the epoch. */
+final class WorldChangeFollower {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WorldChangeFollower.class);
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
+
+    private WorldChangeFollower() {}
+
+    static void start(WorldModel world, InterestProcessor processor, OwnershipEpoch epoch) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        follow(world, processor, epoch);
+                    } catch (InterruptedException | RuntimeException | Error e) {
+                        // a part of a change may have been lost, so the state is restored
+                        LOG.error("Failed to apply a change of the world", e);
+                        epoch.fail(e);
+                    }
+                },
+                "hereabouts-world-changes");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static void follow(WorldModel world, InterestProcessor processor, OwnershipEpoch epoch)
+            throws InterruptedException {
+        boolean unavailable = false;
+        while (epoch.isOpen()) {
+            List<WorldChange> changes = List.of();
+            try {
+                if (!processor.isChecked()) {
+                    processor.check(world.missing(processor.references()));
+                }
+                changes = world.awaitChanges(processor.seen(), POLL);
+                unavailable = false;
+            } catch (WorldUnavailableException e) {
+                if (!unavailable && epoch.isOpen()) {
+                    LOG.warn("Failed to read the changes of the world; retrying: {}", e.getMessage());
+                }
+                unavailable = true;
+                TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF.toMillis());
+            } catch (RuntimeException | Error e) {
+                LOG.error("Failed to read the changes of the world; retrying", e);
+                TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF.toMillis());
+            }
+            changes.forEach(processor::changed);
+        }
+    }
+}

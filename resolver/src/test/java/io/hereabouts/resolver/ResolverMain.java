@@ -1,0 +1,79 @@
+package io.hereabouts.resolver;
+
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.resolver.world.postgis.PostgisConnection;
+import io.hereabouts.resolver.world.postgis.PostgisWorld;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.testkit.postgis.TestPostgis;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.List;
+
+/** A resolver as a child process. */
+final class ResolverMain {
+
+    static final long SEED = 11;
+    static final int SENSORS = 3_000;
+
+    private ResolverMain() {}
+
+    /** Starts one for these topics, with {@link #world}. */
+    static ChildProcess start(KafkaConnection kafka, TopicCatalogue topics, Duration linger, Duration sessionTimeout) {
+        return start(kafka, topics, linger, sessionTimeout, List.of());
+    }
+
+    /** Starts one for these topics, with the world in a database. */
+    static ChildProcess start(
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            Duration linger,
+            Duration sessionTimeout,
+            TestPostgis.Database database) {
+        return start(
+                kafka, topics, linger, sessionTimeout, List.of(database.url(), database.user(), database.password()));
+    }
+
+    private static ChildProcess start(
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            Duration linger,
+            Duration sessionTimeout,
+            List<String> database) {
+        return Jvm.of("resolver", ResolverMain.class)
+                .small(256)
+                .arguments(kafka.bootstrapServers(), topics.prefix(), topics.partitions(), linger, sessionTimeout)
+                .arguments(database.toArray())
+                .start();
+    }
+
+    /** A city that never changes. */
+    static WorldModel world() {
+        InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
+        world.apply(ChangeSet.upsert(TestCity.entities(SEED, SENSORS)));
+        return world;
+    }
+
+    /** The world in a database. */
+    static PostgisWorld world(String url, String user, String password) throws WorldUnavailableException {
+        return PostgisWorld.open(PostgisConnection.of(url, user, password), ResolutionLimits.DEFAULT);
+    }
+
+    /** Arguments: bootstrap servers, topic prefix, partitions, linger, session timeout; URL, user and password of a database. */
+    public static void main(String[] args) throws Exception {
+        KafkaConnection kafka = KafkaConnection.to(args[0]);
+        TopicCatalogue topics = new TopicCatalogue(args[1], Integer.parseInt(args[2]), (short) 1, Duration.ofDays(1));
+        ResolverConfig config = ResolverConfig.withDefaults(kafka, topics)
+                .withLinger(Duration.parse(args[3]))
+                .withSessionTimeout(Duration.parse(args[4]));
+        WorldModel world = args.length > 5 ? world(args[5], args[6], args[7]) : world();
+        Resolver.launch(config, world, new SimpleMeterRegistry());
+        Thread.currentThread().join();
+    }
+}

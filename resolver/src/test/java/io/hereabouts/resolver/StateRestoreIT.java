@@ -1,0 +1,75 @@
+package io.hereabouts.resolver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.resolver.filters.FilterMetrics;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.schemas.kafka.Generation;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+
+/** Whatever is in its way, a resolver takes over as soon as it can, and says so if it cannot. */
+class StateRestoreIT extends ResolverFixture {
+
+    private static final NeighborhoodDescriptor ZONE = TestCity.sensorsIn("zone/55");
+
+    @Override
+    InMemoryWorld newCity() {
+        InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
+        world.apply(ChangeSet.upsert(TestCity.entities(7, 500)));
+        return world;
+    }
+
+    /** Somebody may replace all entities in a transaction that takes minutes. */
+    @Test
+    void shouldTakeOverThoughTheWorldIsLocked() throws Exception {
+        Resolver first = launch(Duration.ofMinutes(1));
+        edge.answer(edge.join(ZONE, "air/#"));
+        first.close();
+        world.unlocked = new CountDownLatch(1);
+
+        launch(Duration.ofMinutes(1));
+
+        Interest plain = new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse("air/#"), edge.id);
+        assertThat(edge.answer(edge.send(plain, "")).getPositions()).hasSize(PARTITIONS);
+        world.unlocked.countDown();
+        assertThat(edge.answer(edge.join(ZONE, "water/#")).getReasonCode()).isZero();
+    }
+
+    @Test
+    void shouldTakeOverWhenThereIsMemoryAgain() throws Exception {
+        world.tooMuch = true;
+        Resolver resolver = open(Resolver.launch(ResolverConfig.withDefaults(kafka, topics), world, meters));
+        await().until(() -> world.versions.get() > 0);
+
+        world.tooMuch = false;
+
+        assertThat(resolver.awaitReady(Duration.ofSeconds(30))).isTrue();
+        assertThat(resolver.dead()).isEmpty();
+    }
+
+    @Test
+    void shouldNotFillFiltersThatHaveOtherPartitions() throws Exception {
+        ResolverConfig other = ResolverConfig.withDefaults(kafka, topics.at(Generation.first(PARTITIONS - 1)));
+        edge.join(ZONE, "air/#");
+        ResolverLoop loop =
+                new ResolverLoop(other, world, meters, new FilterMetrics(meters), TestEdge.INTEREST_PARTITIONS);
+        loop.start();
+
+        assertThat(loop.awaitReady(Duration.ofSeconds(3))).isFalse();
+
+        loop.close();
+        assertThat(view().byPlace()).isEmpty();
+        assertThat(loop.awaitReady(Duration.ofDays(1)))
+                .as("nobody waits for a thread that has ended")
+                .isFalse();
+    }
+}

@@ -1,0 +1,151 @@
+package io.hereabouts.resolver.filters;
+
+import static io.hereabouts.resolver.filters.SampleFilters.GONE;
+import static io.hereabouts.resolver.filters.SampleFilters.ID;
+import static io.hereabouts.resolver.filters.SampleFilters.PARTITIONS;
+import static io.hereabouts.resolver.filters.SampleFilters.change;
+import static io.hereabouts.resolver.filters.SampleFilters.filter;
+import static io.hereabouts.resolver.filters.SampleFilters.footprint;
+import static io.hereabouts.resolver.filters.SampleFilters.interest;
+import static io.hereabouts.resolver.filters.SampleFilters.registry;
+import static io.hereabouts.resolver.filters.SampleFilters.request;
+import static io.hereabouts.resolver.filters.SampleFilters.without;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.resolver.filters.Reply.Outcome;
+import io.hereabouts.resolver.ownership.InputOffset;
+import io.hereabouts.resolver.world.Footprint;
+import io.hereabouts.resolver.world.MissingEntities;
+import io.hereabouts.resolver.world.UnknownReferences;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** What a registry makes of what a former owner has left. */
+class FilterRegistryRestoreTest {
+
+    @Test
+    void shouldKeepWhatIsThereWhenTheWorldCannotBeAsked() {
+        FilterRegistry next = successor();
+
+        assertThat(next.reconcile(Map.of(interest(ID), "a"), 0, 0).isEmpty()).isTrue();
+        assertThat(next.seen()).isEqualTo(7);
+        assertThat(next.join(request(ID, 1), "a").replies())
+                .extracting(Reply::outcome)
+                .containsExactly(Outcome.KNOWN);
+    }
+
+    @Test
+    void shouldResolveAgainWhatAFormerOwnerResolvedInALaterWorld() {
+        FilterRegistry next = successor();
+
+        assertThat(next.reconcile(Map.of(interest(ID), "a"), 6, 0).resolutions())
+                .hasSize(1);
+        assertThat(next.seen()).isEqualTo(6);
+    }
+
+    @Test
+    void shouldFollowTheWorldFromTheOldestSlices() {
+        FilterRegistry next = successor();
+
+        assertThat(next.reconcile(Map.of(interest(ID), "a"), 9, 0).isEmpty()).isTrue();
+        assertThat(next.seen()).isEqualTo(7);
+        assertThat(next.changed(change(8, "anywhere"), 0).affected()).isZero();
+        assertThat(next.changed(change(9, "here"), 0).affected()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldRefuseWhoComesAfterATakeOverWhenAReferenceIsGoneAndTellWhoIsThere() {
+        FilterRegistry next = successorWithReference();
+
+        assertThat(next.references()).containsExactly(GONE);
+        assertThat(next.checked(new MissingEntities(7, Set.of(GONE))).statuses())
+                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 7, 1, List.of(GONE), ""));
+        assertThat(next.references()).isEmpty();
+
+        Decision late = next.join(new Request(newcomer(), 2, new InputOffset(0, 2)), "a");
+        assertThat(late.resolutions()).isEmpty();
+        assertThat(late.writes()).isEmpty();
+        assertThat(late.replies()).singleElement().satisfies(reply -> assertThat(
+                        Objects.requireNonNull(reply.refusal()).reason())
+                .contains("unknown entity '" + GONE + "'"));
+        assertThat(next.join(request(ID, 3), "a").replies())
+                .extracting(Reply::outcome)
+                .containsExactly(Outcome.KNOWN);
+    }
+
+    @Test
+    void shouldAdmitWhoComesAfterATakeOverWhenNoReferenceIsGone() {
+        FilterRegistry next = successorWithReference();
+        next.checked(new MissingEntities(7, Set.of()));
+
+        assertThat(next.join(new Request(newcomer(), 2, new InputOffset(0, 2)), "a")
+                        .replies())
+                .extracting(Reply::outcome)
+                .containsExactly(Outcome.KNOWN);
+    }
+
+    @Test
+    void shouldResolveForWhoComesBeforeReferencesCouldBeLookedFor() {
+        FilterRegistry next = successorWithReference();
+
+        assertThat(next.join(request(ID, 1), "a").replies())
+                .extracting(Reply::outcome)
+                .containsExactly(Outcome.KNOWN);
+        Decision late = next.join(new Request(newcomer(), 2, new InputOffset(0, 2)), "a");
+        assertThat(late.replies()).isEmpty();
+        assertThat(late.resolutions())
+                .extracting(Decision.Resolve::unknown)
+                .containsExactly(UnknownReferences.LEAVE_OUT);
+        assertThat(next.resolved(ID, without(GONE.value(), filter(7, "here", 0)), 0)
+                        .replies())
+                .singleElement()
+                .satisfies(reply -> assertThat(reply.refusal()).isNotNull());
+        assertThat(next.references()).isEmpty();
+    }
+
+    @Test
+    void shouldTellHowANeighborhoodIsWhenTheChangesUpToTheCheckAreKnown() {
+        FilterRegistry next = successorWithReference();
+
+        assertThat(next.checked(new MissingEntities(9, Set.of())).statuses()).isEmpty();
+        assertThat(next.changed(change(8, "anywhere"), 0).decision().statuses()).isEmpty();
+        assertThat(next.changed(change(9, "anywhere"), 0).decision().statuses())
+                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 9, 1, List.of(), ""));
+        assertThat(next.changed(change(10, "anywhere"), 0).decision().statuses())
+                .isEmpty();
+    }
+
+    /** Takes over a neighborhood of one entity that was resolved in version 7. */
+    private static FilterRegistry successor() {
+        FilterInventory inventory = new FilterInventory(id -> true);
+        inventory.slicePut(0, ID, new EpochVersion(1, 1), 1, 1, 7);
+        inventory.interestPut(0, interest(ID), new EpochVersion(1, 1));
+        return registry(inventory, 2);
+    }
+
+    /** The same; the neighborhood has a reference. */
+    private static FilterRegistry successorWithReference() {
+        FilterInventory inventory = new FilterInventory(id -> true);
+        inventory.slicePut(0, ID, new EpochVersion(1, 1), 1, 1, 7);
+        inventory.interestPut(0, interest(ID), new EpochVersion(1, 1));
+        FilterRegistry next = new FilterRegistry(
+                inventory,
+                2,
+                PARTITIONS,
+                100,
+                1,
+                descriptor -> new Footprint(Set.of(GONE), footprint("here").reaches()));
+        assertThat(next.reconcile(Map.of(interest(ID), "a"), 7, 0).isEmpty()).isTrue();
+        return next;
+    }
+
+    private static Interest newcomer() {
+        return new Interest(ID, TopicFilter.parse("air/#"), EdgeId.of("late"));
+    }
+}
