@@ -39,11 +39,11 @@ public final class WorldImport {
      * Hands the target what the files hold, one after the other. The caller has to finish the target, and may add more
      * to the same version before.
      *
-     * @param coverage notes what was read, if anybody wants to know
+     * @param scope notes what was read, if anybody wants to know
      * @throws IOException if a file cannot be read to its end; the target has what was read before
      */
     public static ImportSummary run(
-            List<WorldFile> files, WorldTarget target, Optional<ImportScope> coverage, Progress progress)
+            List<WorldFile> files, WorldTarget target, Optional<ImportScope> scope, Progress progress)
             throws IOException, WorldUnavailableException {
         ImportSummary.Counter counter = new ImportSummary.Counter();
         for (WorldFile file : files) {
@@ -51,7 +51,7 @@ public final class WorldImport {
                 for (Optional<Feature> next = reader.next(); next.isPresent(); next = reader.next()) {
                     Feature feature = next.get();
                     counter.add(feature);
-                    coverage.ifPresent(c -> c.add(file, feature));
+                    scope.ifPresent(c -> c.add(file, feature));
                     if (feature instanceof Feature.Entity read) {
                         target.upsert(read.entity());
                         if (read.repaired() != null) {
@@ -64,7 +64,7 @@ public final class WorldImport {
                         progress.bad(file.name(), wrong);
                     }
                 }
-                coverage.ifPresent(c -> c.add(file));
+                scope.ifPresent(c -> c.add(file));
             } catch (SourceUnavailableException e) {
                 throw e;
             } catch (IOException e) {
@@ -81,10 +81,10 @@ public final class WorldImport {
     }
 
     /** The ids of a world's entities that belong to what was read and are not in it, sorted. */
-    public static SortedSet<EntityId> missing(WorldModel world, ImportScope coverage) throws WorldUnavailableException {
+    public static SortedSet<EntityId> missing(WorldModel world, ImportScope scope) throws WorldUnavailableException {
         SortedSet<EntityId> missing = new TreeSet<>();
         world.scan(entity -> {
-            if (coverage.isMissing(entity)) {
+            if (scope.isMissing(entity)) {
                 missing.add(entity.id());
             }
         });

@@ -18,7 +18,7 @@ final class BadLineException extends Exception {
         return kind;
     }
 
-    /** What is wrong with it, as metrics tell it. */
+    /** What is wrong with it, as the tag of the metric. */
     enum Kind {
         ENCODING,
         TOO_LONG,

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Columns out of the name of a file: the named groups of a regular expression that the name, without folder and
+ * Columns out of the name of a file: the named groups of a regular expression that the name, without directory and
  * {@code .gz}, must match as a whole. Immutable.
  */
 public final class FileColumns {
@@ -54,7 +54,7 @@ public final class FileColumns {
         }
     }
 
-    /** The name without folder and {@code .gz}. */
+    /** The name without directory and {@code .gz}. */
     static String bareName(Path file) {
         String name = String.valueOf(file.getFileName());
         return name.endsWith(".gz") ? name.substring(0, name.length() - ".gz".length()) : name;

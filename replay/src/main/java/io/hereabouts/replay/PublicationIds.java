@@ -11,8 +11,8 @@ import java.util.HexFormat;
 
 /**
  * Ids of replayed publications: the first 16 bytes of the SHA-256 of file name, line number, entity, topic name and the
- * line's bytes. Replaying the same row of the same file again gives the same id, so that a repeat can be told; a row
- * that was edited is another publication. The folder and a {@code .gz} at the end do not count. Not thread-safe.
+ * line's bytes. Replaying the same row of the same file again gives the same id, so that subscribers can deduplicate; a
+ * row that was edited is another publication. The directory and a {@code .gz} at the end do not count. Not thread-safe.
  */
 final class PublicationIds {
 

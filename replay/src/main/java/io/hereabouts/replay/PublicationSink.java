@@ -8,9 +8,10 @@ import java.util.Map;
 public interface PublicationSink extends AutoCloseable {
 
     /**
-     * Sends a publication, after those of the same entity that were sent before. Waits where too many are on their way.
+     * Sends a publication, after those of the same entity that were sent before. Waits where too many are in flight.
      *
-     * @throws SinkFailedException if this or an earlier publication cannot be delivered; the sink is of no use afterwards
+     * @throws SinkFailedException if this or an earlier publication cannot be delivered; the sink is of no use
+     *     afterwards
      */
     void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException;
 

@@ -21,15 +21,15 @@ final class ReadingSort implements AutoCloseable {
     private static final int OVERHEAD_BYTES = 250;
 
     private final long memory;
-    private final Path folder;
+    private final Path directory;
     private final List<Path> files = new ArrayList<>();
     private List<Reading> fits = new ArrayList<>();
     private long bytes;
 
     /** @param memory bytes, about */
-    ReadingSort(long memory, Path folder) {
+    ReadingSort(long memory, Path directory) {
         this.memory = memory;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     void add(Reading reading) throws IOException {
@@ -70,7 +70,7 @@ final class ReadingSort implements AutoCloseable {
             throw new IOException("more than " + MAX_RUNS + " times the memory for sorting (" + (memory >> 20)
                     + " MiB): give it more, or sort each file by time and say so");
         }
-        Path file = Files.createTempFile(folder, "hereabouts-replay-", ".sort");
+        Path file = Files.createTempFile(directory, "hereabouts-replay-", ".sort");
         files.add(file);
         fits.sort(Reading.BY_TIME);
         SortRun.write(file, fits);

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 
 /**
  * The lines that did not become publications, as CSV with the columns {@code file}, {@code line}, {@code reason},
- * {@code detail} and {@code text}. The text has the bytes of the line, but that a quote is written twice; the rest is in
- * the encoding of the line's file. Written through at once, so that nothing is missing after a crash. Not thread-safe.
+ * {@code detail} and {@code text}. The text has the bytes of the line, but that a quote is written twice; the rest is
+ * in the encoding of the line's file. Written through at once, so that nothing is missing after a crash. Not
+ * thread-safe.
  */
 final class RejectFile implements AutoCloseable {
 
@@ -26,7 +27,7 @@ final class RejectFile implements AutoCloseable {
         this.out = out;
     }
 
-    /** Begins the file anew. */
+    /** Creates or truncates the file. */
     static RejectFile open(Path path) throws IOException {
         OutputStream out = new BufferedOutputStream(Files.newOutputStream(path));
         RejectFile file = new RejectFile(path, out);

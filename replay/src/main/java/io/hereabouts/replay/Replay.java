@@ -25,16 +25,20 @@ public final class Replay {
     private final PublicationSink sink;
     private final PaceClock clock;
     private final ReplayProgress progress;
-    private final ReplayCounters tally;
-    private @Nullable Pacer pacing;
+    private final ReplayCounters counters;
+    private @Nullable Pacer pacer;
 
     private Replay(
-            ReplayConfig config, PublicationSink sink, PaceClock clock, ReplayProgress progress, ReplayCounters tally) {
+            ReplayConfig config,
+            PublicationSink sink,
+            PaceClock clock,
+            ReplayProgress progress,
+            ReplayCounters counters) {
         this.config = config;
         this.sink = sink;
         this.clock = clock;
         this.progress = progress;
-        this.tally = tally;
+        this.counters = counters;
     }
 
     /**
@@ -54,8 +58,8 @@ public final class Replay {
                     .close();
         }
         try (RejectFile rejects = config.rejects() == null ? null : RejectFile.open(config.rejects())) {
-            ReplayCounters tally = new ReplayCounters(progress, rejects, metrics);
-            Replay replay = new Replay(config, sink, clock, progress, tally);
+            ReplayCounters counters = new ReplayCounters(progress, rejects, metrics);
+            Replay replay = new Replay(config, sink, clock, progress, counters);
             String failure;
             Exception cause;
             try {
@@ -73,7 +77,7 @@ public final class Replay {
     }
 
     private ReplayReport report(long begun) {
-        return tally.report(sink, pacing == null ? 0 : pacing.pausesCut(), Duration.ofNanos(clock.nanoTime() - begun));
+        return counters.report(sink, pacer == null ? 0 : pacer.pausesCut(), Duration.ofNanos(clock.nanoTime() - begun));
     }
 
     private void send() throws IOException, SinkFailedException, InterruptedException {
@@ -116,23 +120,23 @@ public final class Replay {
     }
 
     private RowReader open(int index) throws IOException {
-        return RowReader.open(config.files().get(index), index, config.mapping(), config.window(), tally);
+        return RowReader.open(config.files().get(index), index, config.mapping(), config.window(), counters);
     }
 
     private void sendAll(Readings readings) throws IOException, SinkFailedException, InterruptedException {
         for (Reading r = readings.next(); r != null; r = readings.next()) {
-            if (tally.isOutOfOrder(r.eventTime())) {
-                tally.warning(config.files().get(r.file()), r.line(), RowWarning.OUT_OF_ORDER);
+            if (counters.isOutOfOrder(r.eventTime())) {
+                counters.warning(config.files().get(r.file()), r.line(), RowWarning.OUT_OF_ORDER);
             }
-            if (pacing == null) {
-                pacing = new Pacer(config.pace(), r.eventTime(), clock.nanoTime());
+            if (pacer == null) {
+                pacer = new Pacer(config.pace(), r.eventTime(), clock.nanoTime());
             }
-            long wait = pacing.waitNanos(r.eventTime(), clock.nanoTime());
+            long wait = pacer.waitNanos(r.eventTime(), clock.nanoTime());
             if (wait > 0) {
                 clock.sleep(wait);
             }
             sink.send(r.entity(), publication(r));
-            tally.sent(r.eventTime());
+            counters.sent(r.eventTime());
         }
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param sorted true if each file is in order of event time: they are then merged as they are read
  * @param rejects where bad lines go, see {@code docs/guides/replay.md}; null for nowhere
  * @param sortMemory bytes of memory for sorting, at least 1 MiB; what does not fit goes to temporary files
- * @param temporary folder for these files
+ * @param temporary directory for these files
  */
 public record ReplayConfig(
         List<Path> files,
@@ -52,7 +52,7 @@ public record ReplayConfig(
                     + " MiB");
         }
         if (!sorted && !Files.isDirectory(temporary)) {
-            problems.add(temporary + ": is not a folder, temporary files for sorting go there");
+            problems.add(temporary + ": is not a directory, temporary files for sorting go there");
         }
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("\n", problems));
@@ -103,7 +103,7 @@ public record ReplayConfig(
         return new ReplayConfig(files, mapping, pace, window, sorted, rejects, bytes, temporary);
     }
 
-    public ReplayConfig withTemporary(Path folder) {
-        return new ReplayConfig(files, mapping, pace, window, sorted, rejects, sortMemory, folder);
+    public ReplayConfig withTemporary(Path directory) {
+        return new ReplayConfig(files, mapping, pace, window, sorted, rejects, sortMemory, directory);
     }
 }

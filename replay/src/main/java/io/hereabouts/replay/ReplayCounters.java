@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what becomes of lines and tells of what is wrong with them. Metrics: {@code hereabouts.replay.sent},
- * {@code hereabouts.replay.bad.lines} with tag {@code reason}, {@code hereabouts.replay.warnings} with tag {@code kind}.
- * Not thread-safe.
+ * Counts what becomes of lines and reports what is wrong with them. Metrics: {@code hereabouts.replay.sent},
+ * {@code hereabouts.replay.bad.lines} with tag {@code reason}, {@code hereabouts.replay.warnings} with tag
+ * {@code kind}. Not thread-safe.
  */
 final class ReplayCounters implements RowReader.Listener {
 

@@ -2,7 +2,7 @@ package io.hereabouts.replay;
 
 import java.nio.file.Path;
 
-/** Told how a replay goes, on the thread that replays. Must return quickly. */
+/** Notified of how a replay goes, on the thread that replays. Must return quickly. */
 public interface ReplayProgress {
 
     /** Says nothing to anybody. */
@@ -16,7 +16,7 @@ public interface ReplayProgress {
      */
     default void badLine(Path file, long line, String reason) {}
 
-    /** A row became a publication, but is remarkable. */
+    /** A row became a publication, but has a warning. */
     default void warning(Path file, long line, RowWarning warning) {}
 
     /** Rows were read, but nothing is sent yet: they are being sorted. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param sent publications handed to the sink
  * @param acknowledged of those, by the time the replay ended
  * @param refused of those, by the reason that the other side gave
- * @param warnings rows that became publications but are remarkable, by {@link RowWarning#tag()}
+ * @param warnings rows that became publications but have a warning, by {@link RowWarning#tag()}
  * @param pausesCut pauses in event time that were longer than the largest
  * @param firstEvent smallest event time sent, null if nothing was
  * @param lastEvent largest

@@ -194,7 +194,7 @@ final class RowReader implements Readings {
         lines.close();
     }
 
-    /** Told about the lines of files. */
+    /** Notified of the lines of files. */
     interface Listener {
 
         /** Not interested. */

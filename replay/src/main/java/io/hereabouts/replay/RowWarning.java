@@ -2,7 +2,7 @@ package io.hereabouts.replay;
 
 import java.util.Locale;
 
-/** What is remarkable about a row that becomes a publication all the same. */
+/** A warning about a row that becomes a publication all the same. */
 public enum RowWarning {
     OVERLAP_EARLIER("its local time comes twice, the earlier is taken"),
     OVERLAP_LATER("its local time comes twice, the later is taken"),
@@ -15,12 +15,12 @@ public enum RowWarning {
         this.text = text;
     }
 
-    /** As metrics and reports tell it. */
+    /** The name in metrics and reports. */
     public String tag() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** As people are told of it, after file and line. */
+    /** The message, which follows file and line. */
     public String text() {
         return text;
     }

@@ -97,7 +97,7 @@ class EventTimesTest {
     }
 
     @Test
-    void shouldTellTheTwoPassesThroughAnHourByTheOrderOfAnEntitysRows() throws Exception {
+    void shouldDistinguishTheTwoPassesThroughAnHourByTheOrderOfAnEntitysRows() throws Exception {
         EventTimes times = EventTimes.of(List.of("x"), "dd.MM.yyyy HH:mm", BERLIN, false, Overlap.ORDER);
         OverlapOrder order = new OverlapOrder();
         // a sensor that missed 2:30 in the first pass, and another one in between

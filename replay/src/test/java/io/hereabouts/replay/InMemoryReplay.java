@@ -21,7 +21,7 @@ abstract class InMemoryReplay {
              "payload": {"columns": ["q", "v", "ort"], "time": "time"}}""";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     final RecordingSink sink = new RecordingSink();
     final SteppedClock clock = new SteppedClock();
@@ -45,14 +45,14 @@ abstract class InMemoryReplay {
     }
 
     ReplayConfig config(Path file, String mapping) throws InvalidMappingException {
-        return ReplayConfig.of(List.of(file), Mapping.parse(mapping)).withTemporary(folder);
+        return ReplayConfig.of(List.of(file), Mapping.parse(mapping)).withTemporary(directory);
     }
 
     /** A file of these lines; the first is its name if it has no separator. */
     Path file(String first, String... more) throws IOException {
         boolean named = first.indexOf(';') < 0;
         String lines = String.join("\n", more);
-        return Files.writeString(folder.resolve(named ? first : "made.csv"), named ? lines : first + "\n" + lines);
+        return Files.writeString(directory.resolve(named ? first : "made.csv"), named ? lines : first + "\n" + lines);
     }
 
     static String text(Publication publication) {

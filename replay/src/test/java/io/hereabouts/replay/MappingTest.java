@@ -34,7 +34,7 @@ class MappingTest {
         assertThat(mapping.formatOf(Path.of("a.csv.gz"))).isEqualTo(LineFormat.CSV);
         assertThat(mapping.formatOf(Path.of("a"))).isEqualTo(LineFormat.CSV);
         assertThat(mapping.formatOf(Path.of("a.NDJSON"))).isEqualTo(LineFormat.NDJSON);
-        assertThat(mapping.formatOf(Path.of("folder.csv/a.jsonl.gz"))).isEqualTo(LineFormat.NDJSON);
+        assertThat(mapping.formatOf(Path.of("directory.csv/a.jsonl.gz"))).isEqualTo(LineFormat.NDJSON);
     }
 
     @Test

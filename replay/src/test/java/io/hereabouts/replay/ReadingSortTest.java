@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReadingSortTest {
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void shouldSortInMemoryAndOverFilesAlikeAndLeaveNoFileBehind() throws IOException {
@@ -38,13 +38,13 @@ class ReadingSortTest {
         assertThat(sorted(readings, 1L << 30, 0)).isEqualTo(expected);
         assertThat(sorted(readings, 1L << 20, 5)).isEqualTo(expected);
         assertThat(sorted(List.of(), 1L << 20, 0)).isEmpty();
-        try (var left = Files.list(folder)) {
+        try (var left = Files.list(directory)) {
             assertThat(left).isEmpty();
         }
     }
 
     private List<Reading> sorted(List<Reading> readings, long memory, int files) throws IOException {
-        try (ReadingSort sort = new ReadingSort(memory, folder)) {
+        try (ReadingSort sort = new ReadingSort(memory, directory)) {
             for (Reading reading : readings) {
                 sort.add(reading);
             }

@@ -25,7 +25,7 @@ class ReplayFailureTest extends InMemoryReplay {
 
     @Test
     void shouldReportAndCountBadLinesAndGoOn() throws Exception {
-        Path file = folder.resolve("bad.csv");
+        Path file = directory.resolve("bad.csv");
         Files.write(
                 file,
                 List.of(
@@ -91,12 +91,12 @@ class ReplayFailureTest extends InMemoryReplay {
 
     @Test
     void shouldKeepRejectedLinesByteForByteInAFileThatAToolCanRead() throws Exception {
-        Path file = folder.resolve("bad.csv");
+        Path file = directory.resolve("bad.csv");
         byte[] latin = "K\u00f6ln;\"01.03.2024\";x\r y".getBytes(StandardCharsets.ISO_8859_1);
         Files.writeString(file, "mq;tag;stunde;q;v;ort\r\nA;01.03.2024;1;1;1;x\r\n");
         Files.write(file, latin, StandardOpenOption.APPEND);
         Files.writeString(file, "\r\nA,01.03.2024\r\n\"A\";01.03.2024;1;1", StandardOpenOption.APPEND);
-        Path rejects = Files.writeString(folder.resolve("rejects.csv"), "what was there before");
+        Path rejects = Files.writeString(directory.resolve("rejects.csv"), "what was there before");
 
         assertThat(run(config(file, MAPPING).withRejects(rejects)).sent()).isEqualTo(1);
 
@@ -126,13 +126,13 @@ class ReplayFailureTest extends InMemoryReplay {
         for (int i = 0; i < 30_000; i++) {
             csv.append("A;01.03.2024;5;1;1;").append(i).append('\n');
         }
-        Path file = Files.writeString(folder.resolve("long.csv"), csv);
+        Path file = Files.writeString(directory.resolve("long.csv"), csv);
         sink.interruptAt = 100;
         ReplayFailedException e = catchThrowableOfType(
                 ReplayFailedException.class, () -> run(config(file, MAPPING).withSortMemory(1 << 20)));
         assertThat(e).hasMessageContaining("interrupted");
         assertThat(e.report().sent()).isEqualTo(100);
-        try (var left = Files.list(folder)) {
+        try (var left = Files.list(directory)) {
             assertThat(left).containsExactly(file);
         }
     }
@@ -165,7 +165,7 @@ class ReplayFailureTest extends InMemoryReplay {
     void shouldRefuseFilesThatTheMappingDoesNotFitBeforeItSendsAnything() throws Exception {
         Path good = file("good.csv", "mq;tag;stunde;q;v;ort", "A;01.03.2024;1;1;1;x");
         Path other = file("other.csv", "mq;tag;q", "A;01.03.2024;1");
-        Path empty = Files.createFile(folder.resolve("empty.csv"));
+        Path empty = Files.createFile(directory.resolve("empty.csv"));
         Path twice = file("twice.csv", "mq;mq;tag;stunde;q;v;ort");
         for (boolean sorted : List.of(false, true)) {
             assertThatThrownBy(() -> run(ReplayConfig.of(List.of(good, other), Mapping.parse(MAPPING))
@@ -185,7 +185,7 @@ class ReplayFailureTest extends InMemoryReplay {
             out.write("mq;tag;stunde;q;v;ort\nA;01.03.2024;1;1;1;x\n".getBytes(StandardCharsets.UTF_8));
         }
         Path file =
-                Files.write(folder.resolve("broken.csv.gz"), Arrays.copyOf(packed.toByteArray(), packed.size() - 8));
+                Files.write(directory.resolve("broken.csv.gz"), Arrays.copyOf(packed.toByteArray(), packed.size() - 8));
         ReplayFailedException e = catchThrowableOfType(ReplayFailedException.class, () -> run(config(file, MAPPING)));
         assertThat(e).hasMessageContaining("broken.csv.gz: cannot be read after line 2");
     }
@@ -195,18 +195,18 @@ class ReplayFailureTest extends InMemoryReplay {
         Mapping mapping = Mapping.parse(MAPPING);
         Path file = file("mq;tag;stunde;q;v;ort");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> ReplayConfig.of(List.of(folder.resolve("none"), folder), mapping)
+                .isThrownBy(() -> ReplayConfig.of(List.of(directory.resolve("none"), directory), mapping)
                         .withSortMemory(1 << 20))
-                .withMessageContainingAll("none: is not a file", folder + ": is not a file");
+                .withMessageContainingAll("none: is not a file", directory + ": is not a file");
         ReplayConfig good = config(file, MAPPING);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> good.withSortMemory(5))
                 .withMessageContaining("memory for sorting");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> good.withTemporary(folder.resolve("nowhere")))
-                .withMessageContaining("nowhere: is not a folder");
+                .isThrownBy(() -> good.withTemporary(directory.resolve("nowhere")))
+                .withMessageContaining("nowhere: is not a directory");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> good.withRejects(folder.resolve(".").resolve("made.csv")))
+                .isThrownBy(() -> good.withRejects(directory.resolve(".").resolve("made.csv")))
                 .withMessageContaining("is also the file for rejects");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ReplayConfig.of(List.of(), mapping))

@@ -67,7 +67,7 @@ class ReplayOrderTest extends InMemoryReplay {
         for (boolean sorted : List.of(false, true)) {
             sink.sent.clear();
             ReplayReport report = run(ReplayConfig.of(List.of(a, c, b), Mapping.parse(MAPPING))
-                    .withTemporary(folder)
+                    .withTemporary(directory)
                     .withSorted(sorted));
             assertThat(sink.sent)
                     .extracting(s -> s.entity().value() + " "

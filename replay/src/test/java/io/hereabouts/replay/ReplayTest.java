@@ -66,7 +66,7 @@ class ReplayTest extends InMemoryReplay {
 
     @Test
     void shouldReadNdjsonWithFieldsPointersAndTheNameOfTheFile() throws Exception {
-        Path file = folder.resolve("sensors-42.ndjson.gz");
+        Path file = directory.resolve("sensors-42.ndjson.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write(
                     """
@@ -109,7 +109,7 @@ class ReplayTest extends InMemoryReplay {
 
     @Test
     void shouldReadOtherEncodingsHeadersAndTemplates() throws Exception {
-        Path file = folder.resolve("latin.csv");
+        Path file = directory.resolve("latin.csv");
         Files.writeString(file, "Köln\t1700000000\t5\n", Charset.forName("ISO-8859-1"));
         run(
                 config(

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Turns the interests that edges hold into spatial filters for routers, and replies to each request. Several resolvers of
- * one group divide the neighborhoods among themselves and take over from each other: whatever one of them was doing
+ * Turns the interests that edges hold into spatial filters for routers, and replies to each request. Several resolvers
+ * of one group divide the neighborhoods among themselves and take over from each other: whatever one of them was doing
  * when it was killed, the next one finishes. While a next generation of {@code filters} is being prepared, a resolver
  * writes both generations.
  */
@@ -99,7 +99,9 @@ public final class Resolver implements AutoCloseable, HealthCheck {
         return loops.dead();
     }
 
-    /** Not ready before it has restored its partitions, and while Kafka or one of the topics it follows cannot be read. */
+    /**
+     * Not ready before it has restored its partitions, and while Kafka or one of the topics it follows cannot be read.
+     */
     @Override
     public List<String> notReady() {
         return loops.notReady();

@@ -36,8 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that reads {@code interests} as a member of the consumer group. Each assignment, and each failure, begins a
- * new {@link io.hereabouts.resolver.ownership.OwnershipEpoch}. Rebalances are eager: all partitions are revoked first, so that the former owner's writes are in Kafka before the next one restores them.
+ * The thread that reads {@code interests} as a member of the consumer group. Each assignment, and each failure, begins
+ * a new {@link io.hereabouts.resolver.ownership.OwnershipEpoch}. Rebalances are eager: all partitions are revoked
+ * first, so that the former owner's writes are in Kafka before the next one restores them.
  */
 final class ResolverLoop implements PerGeneration.Part {
 

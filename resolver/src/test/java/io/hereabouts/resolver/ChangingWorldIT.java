@@ -146,7 +146,7 @@ class ChangingWorldIT extends ResolverFixture {
 
         world.apply(ChangeSet.delete(List.of(zone)));
 
-        await().atMost(LONG).untilAsserted(() -> assertThat(view().byPlace()).isEmpty());
+        await().atMost(LONG).untilAsserted(() -> assertThat(view().compacted()).isEmpty());
         Resolved late = edge.answer(edge.send(TestCity.interest(ZONE_55, "late", edge.id), ZONE_55.canonicalText()));
         assertThat(late.getReasonCode()).isEqualTo(0x83);
         assertThat(late.getReasonString()).contains("unknown entity 'zone/55'");
@@ -156,7 +156,7 @@ class ChangingWorldIT extends ResolverFixture {
         world.apply(ChangeSet.upsert(List.of(ZONES.get(55))));
 
         await().atMost(LONG).untilAsserted(() -> {
-            assertThat(view().byPlace()).isNotEmpty();
+            assertThat(view().compacted()).isNotEmpty();
             assertFilters();
         });
         await().atMost(LONG).untilAsserted(() -> assertThat(edge.statuses.get(ZONE_55.id()))
@@ -165,7 +165,7 @@ class ChangingWorldIT extends ResolverFixture {
     }
 
     @Test
-    void shouldKnowAfterATakeOverWhichReferencesAreGone() throws Exception {
+    void shouldKnowAfterARestoreWhichReferencesAreDeleted() throws Exception {
         NeighborhoodDescriptor twoZones = TestCity.descriptor(
                 "{\"stages\":[{\"references\":[\"zone/44\",\"zone/55\"],\"categories\":[\"sensor\"]}]}");
         Resolver first = launch();
@@ -199,7 +199,7 @@ class ChangingWorldIT extends ResolverFixture {
 
         await().atMost(LONG).untilAsserted(() -> {
             assertFilters();
-            assertThat(view().byPlace().toString()).contains("sensor/new").contains("sensor/far");
+            assertThat(view().compacted().toString()).contains("sensor/new").contains("sensor/far");
         });
     }
 
@@ -213,11 +213,11 @@ class ChangingWorldIT extends ResolverFixture {
         world.apply(ChangeSet.upsert(List.of(TestCity.sensor("sensor/new", 13.055, 52.055))));
 
         await().atMost(LONG).untilAsserted(() -> assertThat(world.resolutions).hasPositiveValue());
-        assertThat(view().byPlace()).isNotEmpty();
+        assertThat(view().compacted()).isNotEmpty();
         world.down = false;
         await().atMost(LONG).untilAsserted(() -> {
             assertFilters();
-            assertThat(view().byPlace().toString()).contains("sensor/new");
+            assertThat(view().compacted().toString()).contains("sensor/new");
         });
     }
 }

@@ -22,32 +22,32 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Headers;
 
 /**
- * What {@code filters} says, in two ways that must agree: to a reader that ignores what is not newer by stamp, as
+ * What {@code filters} says, in two ways that must agree: to a reader that ignores what is not newer by epoch version, as
  * routers do that follow live, and to one that finds the last record of each key only, as after a compaction.
  */
-record FiltersView(Map<String, Set<String>> byStamp, Map<String, Set<String>> byPlace) {
+record FiltersView(Map<String, Set<String>> byEpochVersion, Map<String, Set<String>> compacted) {
 
     private static final Set<String> PRESENT = new TreeSet<>();
 
     /** Key {@code partition S|…} → ids, {@code partition I|…} → nothing. */
     static FiltersView of(Collection<ConsumerRecord<byte[], byte[]>> records) {
-        Map<String, Set<String>> byStamp = new TreeMap<>();
-        Map<String, Set<String>> byPlace = new TreeMap<>();
-        Map<String, long[]> stamps = new HashMap<>();
+        Map<String, Set<String>> byEpochVersion = new TreeMap<>();
+        Map<String, Set<String>> compacted = new TreeMap<>();
+        Map<String, long[]> epochVersions = new HashMap<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
             if (Keys.isProbe(record.key()) || Keys.isOwner(record.key())) {
                 continue;
             }
             String key = record.partition() + " " + new String(record.key(), StandardCharsets.UTF_8);
-            put(byPlace, key, record);
-            long[] stamp = stamp(record);
-            long[] last = stamps.getOrDefault(key, new long[] {0, 0});
-            if (stamp[0] > last[0] || (stamp[0] == last[0] && stamp[1] > last[1])) {
-                stamps.put(key, stamp);
-                put(byStamp, key, record);
+            put(compacted, key, record);
+            long[] epochVersion = epochVersion(record);
+            long[] last = epochVersions.getOrDefault(key, new long[] {0, 0});
+            if (epochVersion[0] > last[0] || (epochVersion[0] == last[0] && epochVersion[1] > last[1])) {
+                epochVersions.put(key, epochVersion);
+                put(byEpochVersion, key, record);
             }
         }
-        return new FiltersView(byStamp, byPlace);
+        return new FiltersView(byEpochVersion, compacted);
     }
 
     /** What is expected of one active interest: its slices and itself where it has slices. */
@@ -64,7 +64,7 @@ record FiltersView(Map<String, Set<String>> byStamp, Map<String, Set<String>> by
 
     /** All keys that name the neighborhood. */
     List<String> keysOf(NeighborhoodId neighborhood) {
-        return byPlace.keySet().stream()
+        return compacted.keySet().stream()
                 .filter(key -> key.contains("|" + neighborhood.value()))
                 .toList();
     }
@@ -91,7 +91,7 @@ record FiltersView(Map<String, Set<String>> byStamp, Map<String, Set<String>> by
         }
     }
 
-    private static long[] stamp(ConsumerRecord<byte[], byte[]> record) {
+    private static long[] epochVersion(ConsumerRecord<byte[], byte[]> record) {
         try {
             if (record.value() == null) {
                 return new long[] {header(record.headers(), "epoch"), header(record.headers(), "version")};

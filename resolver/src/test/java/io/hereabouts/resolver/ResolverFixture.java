@@ -104,8 +104,8 @@ abstract class ResolverFixture {
     /** {@code filters} is what resolution from scratch gives for what the edge holds. */
     void assertFilters() {
         FiltersView view = view();
-        assertThat(view.byPlace()).isEqualTo(TestEdge.expected(city, PARTITIONS, edge));
-        assertThat(view.byStamp()).isEqualTo(view.byPlace());
+        assertThat(view.compacted()).isEqualTo(TestEdge.expected(city, PARTITIONS, edge));
+        assertThat(view.byEpochVersion()).isEqualTo(view.compacted());
     }
 
     FiltersView view() {

@@ -85,7 +85,7 @@ class ResolverIT extends ResolverFixture {
     }
 
     @Test
-    void shouldAnswerRepeatsWithNewPositions() throws Exception {
+    void shouldAnswerDuplicatesWithNewPositions() throws Exception {
         launch(Duration.ofMinutes(1));
 
         Resolved first = edge.answer(edge.join(ZONE_55, "air/#"));
@@ -106,7 +106,7 @@ class ResolverIT extends ResolverFixture {
 
         assertThat(resolved.getReasonCode()).isZero();
         assertThat(resolved.getPositions()).isEmpty();
-        assertThat(view().byPlace()).isEmpty();
+        assertThat(view().compacted()).isEmpty();
     }
 
     @Test
@@ -117,11 +117,11 @@ class ResolverIT extends ResolverFixture {
         Resolved resolved = edge.answer(edge.send(plain, ""));
 
         assertThat(resolved.getPositions()).hasSize(PARTITIONS);
-        assertThat(view().byPlace()).hasSize(PARTITIONS).allSatisfy((key, ids) -> assertThat(key)
+        assertThat(view().compacted()).hasSize(PARTITIONS).allSatisfy((key, ids) -> assertThat(key)
                 .contains("I|*|air/#|"));
 
         edge.leave(plain);
-        await().untilAsserted(() -> assertThat(view().byPlace()).isEmpty());
+        await().untilAsserted(() -> assertThat(view().compacted()).isEmpty());
     }
 
     @Test
@@ -199,8 +199,8 @@ class ResolverIT extends ResolverFixture {
         edge.leave(TestCity.interest(ZONE_55, "water/#", edge.id));
         await().untilAsserted(() ->
                 assertThat(view().keysOf(ZONE_55.id())).isNotEmpty().allMatch(key -> key.contains(" S|")));
-        await().untilAsserted(() -> assertThat(view().byPlace()).isEmpty());
-        assertThat(view().byStamp()).isEmpty();
+        await().untilAsserted(() -> assertThat(view().compacted()).isEmpty());
+        assertThat(view().byEpochVersion()).isEmpty();
     }
 
     @Test

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Resolvers in processes of their own are killed, added and stopped while two edges join and leave at random, and where
  * they are killed the world changes all the time. In the end {@code filters} is what a resolution from scratch gives, both
- * to readers that go by stamps and to readers that find the last record only, and every request that an edge still cares
+ * to readers that go by epoch versions and to readers that find the last record only, and every request that an edge still cares
  * for has its answer.
  */
 @Tag("chaos")
@@ -48,7 +48,7 @@ class ResolverKillIT {
     private static final int PARTITIONS = 6;
     private static final Duration LINGER = Duration.ofSeconds(1);
     private static final Duration SESSION = Duration.ofSeconds(2);
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int KILLS = Integer.getInteger("hereabouts.resolver.kills", 6);
 
     /**
@@ -95,7 +95,7 @@ class ResolverKillIT {
                 for (int i = 0; i < kills; i++) {
                     BooleanSupplier due = killPoint(() -> records(filters, topics), changes.made::get);
                     BooleanSupplier alive = resolver::isAlive;
-                    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> {
+                    await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).until(() -> {
                         List.of(a, b, changes).forEach(Pacer::requireGoingOn);
                         assertThat(alive.getAsBoolean())
                                 .as("alive until it is killed")
@@ -166,7 +166,7 @@ class ResolverKillIT {
 
     private static void awaitAnswers(int more, Traffic... traffic) {
         int before = count(traffic);
-        await().atMost(PATIENCE).until(() -> count(traffic) >= before + more);
+        await().atMost(TIMEOUT).until(() -> count(traffic) >= before + more);
     }
 
     /** Requests made from now on are answered whatever partition they are in: somebody owns each. */
@@ -177,7 +177,7 @@ class ResolverKillIT {
                 requests.add(t.edge.join(TestCity.sensorsIn("zone/" + zone), "probe"));
             }
         }
-        await().atMost(PATIENCE).until(() -> requests.stream()
+        await().atMost(TIMEOUT).until(() -> requests.stream()
                 .allMatch(r -> traffic[0].edge.answers.containsKey(r) || traffic[1].edge.answers.containsKey(r)));
     }
 
@@ -192,7 +192,7 @@ class ResolverKillIT {
     private static void finish(TopicCatalogue topics, WorldModel world, Traffic a, Traffic b) {
         a.stop();
         b.stop();
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(a.unanswered()).isEmpty();
             assertThat(b.unanswered()).isEmpty();
         });
@@ -200,10 +200,10 @@ class ResolverKillIT {
         b.withdrawRefused();
         Map<String, Set<String>> expected = TestEdge.expected(world, PARTITIONS, a.edge, b.edge);
         assertThat(expected).isNotEmpty();
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             FiltersView view = FiltersView.of(TestEdge.dump(kafka, topics.filters(), PARTITIONS));
-            assertThat(view.byPlace()).isEqualTo(expected);
-            assertThat(view.byStamp()).isEqualTo(expected);
+            assertThat(view.compacted()).isEqualTo(expected);
+            assertThat(view.byEpochVersion()).isEqualTo(expected);
         });
         System.out.printf(
                 "%s: %d requests, %d answers, %d keys in filters%n",

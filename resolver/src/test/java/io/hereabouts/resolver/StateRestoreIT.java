@@ -30,7 +30,7 @@ class StateRestoreIT extends ResolverFixture {
 
     /** Somebody may replace all entities in a transaction that takes minutes. */
     @Test
-    void shouldTakeOverThoughTheWorldIsLocked() throws Exception {
+    void shouldRestoreThoughTheWorldIsLocked() throws Exception {
         Resolver first = launch(Duration.ofMinutes(1));
         edge.answer(edge.join(ZONE, "air/#"));
         first.close();
@@ -45,7 +45,7 @@ class StateRestoreIT extends ResolverFixture {
     }
 
     @Test
-    void shouldTakeOverWhenThereIsMemoryAgain() throws Exception {
+    void shouldRestoreWhenThereIsMemoryAgain() throws Exception {
         world.tooMuch = true;
         Resolver resolver = open(Resolver.launch(ResolverConfig.withDefaults(kafka, topics), world, meters));
         await().until(() -> world.versions.get() > 0);
@@ -67,7 +67,7 @@ class StateRestoreIT extends ResolverFixture {
         assertThat(loop.awaitReady(Duration.ofSeconds(3))).isFalse();
 
         loop.close();
-        assertThat(view().byPlace()).isEmpty();
+        assertThat(view().compacted()).isEmpty();
         assertThat(loop.awaitReady(Duration.ofDays(1)))
                 .as("nobody waits for a thread that has ended")
                 .isFalse();

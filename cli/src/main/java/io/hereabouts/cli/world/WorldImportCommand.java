@@ -105,13 +105,13 @@ final class WorldImportCommand implements Callable<Integer> {
         List<WorldFile> files = source.files();
         StackSettings settings = options.load();
         Wiring wiring = Wiring.of(settings);
-        Optional<ImportScope> coverage = deleteMissing ? Optional.of(new ImportScope()) : Optional.empty();
+        Optional<ImportScope> scope = deleteMissing ? Optional.of(new ImportScope()) : Optional.empty();
         try (WorldTarget target = dryRun ? WorldTarget.nowhere() : Connections.target(settings, wiring)) {
             Outcome outcome;
             try {
-                ImportSummary summary = read(files, target, coverage);
+                ImportSummary summary = read(files, target, scope);
                 SortedSet<EntityId> missing =
-                        coverage.isPresent() ? missing(settings, wiring, coverage.get()) : new TreeSet<>();
+                        scope.isPresent() ? missing(settings, wiring, scope.get()) : new TreeSet<>();
                 long deleted = missing.isEmpty() || dryRun || !isConfirmed(missing) ? 0 : delete(missing, target);
                 outcome = Outcome.of(summary, dryRun, missing.size(), deleted);
             } finally {
@@ -123,10 +123,10 @@ final class WorldImportCommand implements Callable<Integer> {
         }
     }
 
-    private ImportSummary read(List<WorldFile> files, WorldTarget target, Optional<ImportScope> coverage)
+    private ImportSummary read(List<WorldFile> files, WorldTarget target, Optional<ImportScope> scope)
             throws Exception {
         try (ImportProgressBar bar = new ImportProgressBar(spec.commandLine().getErr())) {
-            return WorldImport.run(files, target, coverage, bar);
+            return WorldImport.run(files, target, scope, bar);
         } catch (SourceUnavailableException e) {
             throw new FailedException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -134,14 +134,14 @@ final class WorldImportCommand implements Callable<Integer> {
         }
     }
 
-    private SortedSet<EntityId> missing(StackSettings settings, Wiring wiring, ImportScope coverage) throws Exception {
-        if (coverage.withoutId() > 0) {
-            throw new FailedException(coverage.withoutId()
+    private SortedSet<EntityId> missing(StackSettings settings, Wiring wiring, ImportScope scope) throws Exception {
+        if (scope.withoutId() > 0) {
+            throw new FailedException(scope.withoutId()
                     + " refused features have no id, so nobody can say what is missing; nothing is deleted");
         }
         SortedSet<EntityId> missing;
         try (WorldSource world = Connections.world(settings, wiring)) {
-            missing = WorldImport.missing(world.world(), coverage);
+            missing = WorldImport.missing(world.world(), scope);
         }
         spec.commandLine()
                 .getErr()

@@ -34,7 +34,7 @@ public final class Antimeridian {
     private static final double HALF = 180;
     private static final double WHOLE = 360;
     private static final Envelope CUTTABLE = new Envelope(-WHOLE, WHOLE, -90, 90);
-    private static final int MOST_TURNS = 3;
+    private static final int MAX_TURNS = 3;
 
     private Antimeridian() {}
 
@@ -107,8 +107,8 @@ public final class Antimeridian {
             }
         }
         Geometry unrolled = parts.size() == 1 ? parts.get(0) : factory.buildGeometry(parts);
-        if (unrolled.getEnvelopeInternal().getWidth() > MOST_TURNS * WHOLE) {
-            throw new IllegalArgumentException("goes round the world more than " + MOST_TURNS + " times");
+        if (unrolled.getEnvelopeInternal().getWidth() > MAX_TURNS * WHOLE) {
+            throw new IllegalArgumentException("goes round the world more than " + MAX_TURNS + " times");
         }
         return unrolled;
     }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  *   <li>an empty name or value;
  *   <li>text with a control character other than tab and line break, or with a surrogate without its other half;
  *   <li>the name {@value #CATEGORIES}, which means the entity's categories wherever both are written together;
- *   <li>what does not fit into {@value #MOST} properties and {@value #MOST_CHARACTERS} characters, names included, when
+ *   <li>what does not fit into {@value #MAX_PROPERTIES} properties and {@value #MAX_CHARACTERS} characters, names included, when
  *       taken in the order of names.
  * </ul>
  *
@@ -30,15 +30,15 @@ public record EntityProperties(Map<String, String> values) {
     /** None at all. */
     public static final EntityProperties NONE = new EntityProperties(Map.of());
 
-    private static final int MOST = 256;
-    private static final int MOST_CHARACTERS = 16_384;
+    private static final int MAX_PROPERTIES = 256;
+    private static final int MAX_CHARACTERS = 16_384;
 
     public EntityProperties {
         Map<String, String> kept = new HashMap<>();
         int characters = 0;
         for (Map.Entry<String, String> property : new TreeMap<>(values).entrySet()) {
             int length = property.getKey().length() + property.getValue().length();
-            if (kept.size() < MOST && characters + length <= MOST_CHARACTERS && isKept(property)) {
+            if (kept.size() < MAX_PROPERTIES && characters + length <= MAX_CHARACTERS && isKept(property)) {
                 kept.put(property.getKey(), property.getValue());
                 characters += length;
             }

@@ -9,12 +9,12 @@ import java.util.Arrays;
  * Holds one record for each entity, with its id and its neighborhoods side by side, in pages of bytes:
  *
  * <pre>{@code
- *   id length − 1 (1) · code (4) · width of a neighborhood − 1 (5 bits), count (27 bits) · id · neighborhoods · room
+ *   id length − 1 (1) · code (4) · width of a neighborhood − 1 (5 bits), count (27 bits) · id · neighborhoods · slack
  * }</pre>
  *
- * Each neighborhood takes as many bits as the entity's largest one needs. The count decides how much room there is,
- * see {@link #capacity}, so a record's size can be computed from the record alone. A record that outgrows its room, or
- * leaves too much of it empty, is written anew at the end. Each page counts the bytes that are left behind in it. When
+ * Each neighborhood takes as many bits as the entity's largest one needs. The count decides the capacity,
+ * see {@link #capacity}, so a record's size can be computed from the record alone. A record that outgrows its capacity, or
+ * leaves too much of it empty, is rewritten at the end. Each page counts the bytes that are left behind in it. When
  * a sixth of all bytes are such waste, pages that are at least a quarter waste are emptied. A record is named by its
  * page and its first byte there; the name is void once the record was dropped. Not thread-safe.
  */

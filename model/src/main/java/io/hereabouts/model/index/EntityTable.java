@@ -146,7 +146,7 @@ final class EntityTable {
     }
 
     /** Gives back memory that earlier writes left unused; only some of it, so that no call takes long. */
-    void tidy() {
+    void compact() {
         for (int page = records.wasteful(); page >= 0; page = records.wasteful()) {
             for (int record = records.first(page); record != EntityRecords.NONE; record = records.next(record)) {
                 int code = records.code(record);

@@ -23,7 +23,7 @@ final class EverywhereInterests {
     private int size;
 
     /** Changes whenever the answer to {@link #edges} may have changed. */
-    long stamp() {
+    long modCount() {
         return changes;
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The filters of one partition: entity → neighborhoods (from slices) → interests (topic filter, edge).
  *
  * <p>Each write carries (owner epoch, version). Writes may arrive in any order and more than once: a write older than
- * what is known has no effect, even if what is known is a removal; the latest {@code maxRemovals} removals are
+ * what is known has no effect, even if what is known is a removal; the latest {@code maxTombstones} removals are
  * remembered. A removal wins over a write of the same version. A slice without an interest matches nothing, nor does an
  * interest without a slice.
  *
@@ -31,7 +31,7 @@ public final class FilterIndex {
     private final EverywhereInterests everywhere = new EverywhereInterests();
     private final TopicCache topics;
     private final CurrentTopic name;
-    private final Tombstones removals;
+    private final Tombstones tombstones;
     private final SharedInterests shares;
 
     private final Routes routes = new Routes();
@@ -47,20 +47,20 @@ public final class FilterIndex {
     private long pairs;
 
     /** An empty index that takes every edge to be alive. */
-    public FilterIndex(int maxRemovals, long topicCacheBytes) {
-        this(maxRemovals, topicCacheBytes, edge -> true);
+    public FilterIndex(int maxTombstones, long topicCacheBytes) {
+        this(maxTombstones, topicCacheBytes, edge -> true);
     }
 
     /**
      * An empty index.
      *
-     * @param maxRemovals how many removals are remembered, at least 1
+     * @param maxTombstones how many removals are remembered, at least 1
      * @param topicCacheBytes how many bytes may be spent on remembering topic names
-     * @param lives whether an edge was heard of lately; within a group, edges that were are preferred
+     * @param isAlive whether an edge was heard of lately; within a group, edges that were are preferred
      */
-    public FilterIndex(int maxRemovals, long topicCacheBytes, Predicate<EdgeId> lives) {
-        this.shares = new SharedInterests(lives);
-        this.removals = new Tombstones(maxRemovals);
+    public FilterIndex(int maxTombstones, long topicCacheBytes, Predicate<EdgeId> isAlive) {
+        this.shares = new SharedInterests(isAlive);
+        this.tombstones = new Tombstones(maxTombstones);
         this.topics = new TopicCache(filters, topicCacheBytes);
         this.name = new CurrentTopic(filters, topics);
     }
@@ -81,7 +81,7 @@ public final class FilterIndex {
     /**
      * Replaces the neighborhood's slice as a whole, unless this write is older than what is known.
      *
-     * @param ids the entities' UTF-8 bytes, repeats allowed
+     * @param ids the entities' UTF-8 bytes, duplicates allowed
      * @throws IllegalArgumentException if the neighborhood is {@code *} or an id is not 1 to 256 bytes; nothing is
      *     changed
      */
@@ -94,10 +94,10 @@ public final class FilterIndex {
         }
         int known = neighborhoods.find(id);
         boolean isNew = known == NeighborhoodTable.UNKNOWN;
-        if (removals.outdates(id, epoch, version) || (!isNew && !slices.isOlder(known, epoch, version))) {
+        if (tombstones.outdates(id, epoch, version) || (!isNew && !slices.isOlder(known, epoch, version))) {
             return;
         }
-        removals.forget(id);
+        tombstones.forget(id);
         int neighborhood = isNew ? create(id) : known;
         int[] wanted = entities.intern(ids);
         replace(neighborhood, wanted);
@@ -111,8 +111,8 @@ public final class FilterIndex {
         if (isThere && slices.isAfter(known, epoch, version)) {
             return;
         }
-        if (!removals.outdates(id, epoch, version)) {
-            removals.remember(id, epoch, version);
+        if (!tombstones.outdates(id, epoch, version)) {
+            tombstones.remember(id, epoch, version);
         }
         if (isThere) {
             replace(known, new int[0]);
@@ -127,10 +127,10 @@ public final class FilterIndex {
      * @return whether the interest is active now, by this write or by another
      */
     public boolean applyInterest(Interest interest, long epoch, long version) {
-        if (removals.outdates(interest, epoch, version)) {
+        if (tombstones.outdates(interest, epoch, version)) {
             return false;
         }
-        removals.forget(interest);
+        tombstones.forget(interest);
         int edge = edgeCode(interest.edge());
         if (interest.neighborhood().isEverywhere()) {
             everywhere.apply(interest.topicFilter(), edge, epoch, version);
@@ -153,14 +153,14 @@ public final class FilterIndex {
 
     /** Removes an interest, unless it was written after this version. */
     public void removeInterest(Interest interest, long epoch, long version) {
-        if (removals.outdates(interest, epoch, version)) {
+        if (tombstones.outdates(interest, epoch, version)) {
             return;
         }
         int edge = edgeCodes.getOrDefault(interest.edge(), -1);
         if (interest.neighborhood().isEverywhere()) {
             everywhere.remove(interest.topicFilter(), edge, epoch, version);
             if (!everywhere.contains(interest.topicFilter(), edge)) {
-                removals.remember(interest, epoch, version);
+                tombstones.remember(interest, epoch, version);
             }
             return;
         }
@@ -173,9 +173,9 @@ public final class FilterIndex {
         long written = Routes.interest(filter, edge);
         // negative if nobody uses the topic filter or has such an edge
         if (neighborhood == NeighborhoodTable.UNKNOWN || written < 0 || !interests.contains(neighborhood, written)) {
-            removals.remember(interest, epoch, version);
+            tombstones.remember(interest, epoch, version);
         } else if (interests.isRemovable(neighborhood, written, epoch, version)) {
-            removals.remember(interest, epoch, version);
+            tombstones.remember(interest, epoch, version);
             interests.remove(neighborhood, written);
             filters.release(filter);
             forgetIfUnused(neighborhood);
@@ -195,9 +195,9 @@ public final class FilterIndex {
     private void unshare(int neighborhood, Interest interest, int edge, long epoch, long version) {
         Group group = interest.group();
         if (neighborhood == NeighborhoodTable.UNKNOWN || !shares.contains(group, edge)) {
-            removals.remember(interest, epoch, version);
+            tombstones.remember(interest, epoch, version);
         } else if (shares.isRemovable(group, edge, epoch, version)) {
-            removals.remember(interest, epoch, version);
+            tombstones.remember(interest, epoch, version);
             shares.remove(group, edge);
             filters.release(filters.find(interest.topicFilter()));
             interests.setShared(neighborhood, shares.hasAny(neighborhood));
@@ -240,15 +240,15 @@ public final class FilterIndex {
      * Finds another edge for a publication that one edge could not deliver to its group.
      *
      * @param entity the entity's UTF-8 bytes
-     * @param tried the interest that could not be served; its edge is chosen again only if no other edge of the group
+     * @param origin the interest that could not be served; its edge is chosen again only if no other edge of the group
      *     lives
-     * @param times how often the publication was handed on; the choice differs each time, so that it does not go back
+     * @param hops how often the publication was rerouted; the choice differs each time, so that it does not go back
      *     and forth between two edges
      * @param out filled with the answer: one edge, or none if the group has no members any more
      */
-    public void lookupForReroute(byte[] entity, Interest tried, int times, Matches out) {
+    public void lookupForReroute(byte[] entity, Interest origin, int hops, Matches out) {
         out.begin(edges, edgeCodes.size());
-        shares.addOther(tried.group(), Rendezvous.weight(Rendezvous.hash(entity), times), tried.edge(), out);
+        shares.addForReroute(origin.group(), Rendezvous.weight(Rendezvous.hash(entity), hops), origin.edge(), out);
     }
 
     /** The edges that have or had an interest. */
@@ -285,8 +285,8 @@ public final class FilterIndex {
     }
 
     private void addEverywhere(TopicCache.Entry topic, Matches out) {
-        if (!topic.isStamped(everywhere.stamp())) {
-            topics.edgesOfEverywhere(topic, everywhere.edges(topic.name), everywhere.stamp());
+        if (!topic.isStamped(everywhere.modCount())) {
+            topics.edgesOfEverywhere(topic, everywhere.edges(topic.name), everywhere.modCount());
         }
         for (int edge : topic.edgesOfEverywhere()) {
             out.add(edge, NeighborhoodId.EVERYWHERE.handle());
@@ -326,7 +326,7 @@ public final class FilterIndex {
         }
         forEachMissing(wanted, present, entity -> entities.add(entity, neighborhood));
         forEachMissing(present, wanted, entity -> entities.remove(entity, neighborhood));
-        entities.tidy();
+        entities.compact();
     }
 
     private static void forEachMissing(int[] from, int[] in, java.util.function.IntConsumer each) {

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interests of neighborhoods except {@linkplain SharedInterests shared} ones, each with the version of its last write.
- * Nearly always a neighborhood has just one interest: that is in {@link Routes}, and only its version is here. Not
- * thread-safe.
+ * The interests of neighborhoods except {@linkplain SharedInterests shared} ones, each with the version of its last
+ * write. Nearly always a neighborhood has just one interest: that is in {@link Routes}, and only its version is here.
+ * Not thread-safe.
  */
 final class Interests {
 
@@ -36,7 +36,7 @@ final class Interests {
         return size;
     }
 
-    /** Makes room for a neighborhood that was created. */
+    /** Allocates space for a neighborhood that was created. */
     void create(int neighborhood) {
         if (neighborhood >= several.length) {
             int larger = neighborhood + neighborhood / 4 + 1;
@@ -51,10 +51,10 @@ final class Interests {
         if (at == ABSENT) {
             return false;
         }
-        long[] stamps = stamps(neighborhood);
-        if (EpochVersions.isAfter(epoch, version, stamps[at], stamps[at + 1])) {
-            stamps[at] = epoch;
-            stamps[at + 1] = version;
+        long[] epochVersions = epochVersions(neighborhood);
+        if (EpochVersions.isAfter(epoch, version, epochVersions[at], epochVersions[at + 1])) {
+            epochVersions[at] = epoch;
+            epochVersions[at + 1] = version;
         }
         return true;
     }
@@ -87,8 +87,8 @@ final class Interests {
     /** Whether a removal of this version would remove an interest that is there. */
     boolean isRemovable(int neighborhood, long interest, long epoch, long version) {
         int at = find(neighborhood, interest);
-        long[] stamps = stamps(neighborhood);
-        return !EpochVersions.isAfter(stamps[at], stamps[at + 1], epoch, version);
+        long[] epochVersions = epochVersions(neighborhood);
+        return !EpochVersions.isAfter(epochVersions[at], epochVersions[at + 1], epoch, version);
     }
 
     /** Removes an interest that is there. */
@@ -126,7 +126,7 @@ final class Interests {
         }
     }
 
-    /** Takes over the new codes of renumbered topic filters; {@code moved} has them by old code. */
+    /** Adopts the new codes of renumbered topic filters; {@code moved} has them by old code. */
     void renumber(int[] moved, int neighborhoods) {
         for (int n = 0; n < neighborhoods; n++) {
             long[] all = several[n];
@@ -147,7 +147,7 @@ final class Interests {
         return Routes.interest(moved[Routes.filter(interest)], Routes.edge(interest));
     }
 
-    /** The index of an interest's epoch in {@link #stamps}, its version being the next; or {@link #ABSENT}. */
+    /** The index of an interest's epoch in {@link #epochVersions}, its version being the next; or {@link #ABSENT}. */
     private int find(int neighborhood, long interest) {
         long[] all = several[neighborhood];
         if (all == null) {
@@ -161,7 +161,7 @@ final class Interests {
         return ABSENT;
     }
 
-    private long[] stamps(int neighborhood) {
+    private long[] epochVersions(int neighborhood) {
         long[] all = several[neighborhood];
         return all == null ? only : all;
     }

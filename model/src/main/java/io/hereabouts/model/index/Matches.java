@@ -70,7 +70,7 @@ public final class Matches {
 
     /**
      * Adds a handle unless the edge has it. Neighborhoods are added one after the other, so only the last one can be a
-     * repeat.
+     * duplicate.
      */
     void add(int edge, long handle) {
         int count = counts[edge];

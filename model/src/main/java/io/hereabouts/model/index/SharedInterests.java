@@ -63,12 +63,12 @@ final class SharedInterests {
 
     private final Map<Integer, List<Edges>> byNeighborhood = new HashMap<>();
     private final Map<Group, Edges> groups = new HashMap<>();
-    private final Predicate<EdgeId> lives;
+    private final Predicate<EdgeId> isAlive;
     private int size;
 
-    /** @param lives whether an edge was heard of lately; asked at each choice */
-    SharedInterests(Predicate<EdgeId> lives) {
-        this.lives = lives;
+    /** @param isAlive whether an edge was heard of lately; asked at each choice */
+    SharedInterests(Predicate<EdgeId> isAlive) {
+        this.isAlive = isAlive;
     }
 
     /** How many interests are shared. */
@@ -136,7 +136,7 @@ final class SharedInterests {
         }
     }
 
-    /** Takes over the new codes of renumbered topic filters; {@code moved} has them by old code. */
+    /** Adopts the new codes of renumbered topic filters; {@code moved} has them by old code. */
     void renumber(int[] moved) {
         groups.values().forEach(group -> group.filter = moved[group.filter]);
     }
@@ -154,29 +154,30 @@ final class SharedInterests {
     }
 
     /**
-     * Adds the edge that gets what {@code than} could not deliver: a different one that lives; else {@code than}
+     * Adds the edge that gets what {@code origin} could not deliver: a different one that lives; else {@code origin}
      * itself, if it lives; else a different one all the same.
      */
-    void addOther(Group shared, long key, EdgeId than, Matches out) {
+    void addForReroute(Group shared, long key, EdgeId origin, Matches out) {
         Edges group = groups.get(shared);
         if (group == null) {
             return;
         }
-        List<Member> others =
-                group.members.stream().filter(member -> !member.id.equals(than)).toList();
-        boolean othersOnly = anyLives(others) || (!others.isEmpty() && !anyLives(group.members));
+        List<Member> others = group.members.stream()
+                .filter(member -> !member.id.equals(origin))
+                .toList();
+        boolean othersOnly = anyAlive(others) || (!others.isEmpty() && !anyAlive(group.members));
         Member chosen = choose(othersOnly ? others : group.members, key);
         if (chosen != null) {
             out.add(chosen.edge, group.handle);
         }
     }
 
-    private boolean anyLives(List<Member> members) {
-        return members.stream().anyMatch(member -> lives.test(member.id));
+    private boolean anyAlive(List<Member> members) {
+        return members.stream().anyMatch(member -> isAlive.test(member.id));
     }
 
     private @Nullable Member choose(List<Member> members, long entity) {
-        return Rendezvous.choose(members, entity, member -> member.hash, member -> lives.test(member.id));
+        return Rendezvous.choose(members, entity, member -> member.hash, member -> isAlive.test(member.id));
     }
 
     long heapBytes() {

@@ -23,7 +23,7 @@ final class Slices {
     /** Where {@link #next} reads and {@link #write} writes. */
     private int at;
 
-    /** Makes room for a neighborhood that was created. */
+    /** Allocates space for a neighborhood that was created. */
     void create(int neighborhood) {
         if (neighborhood >= slices.length) {
             slices = Arrays.copyOf(slices, neighborhood + neighborhood / 4 + 1);

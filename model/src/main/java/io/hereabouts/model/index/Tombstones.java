@@ -5,9 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers the versions of the latest removals, so that an older write that arrives after its removal has no effect.
- * Bounded: the removal that was remembered first is forgotten first, which is safe as far as the log itself is in
- * order. Not thread-safe.
+ * Keeps a tombstone with the version of each of the latest removals, so that an older write that arrives after its
+ * removal has no effect. Bounded: the removal that was remembered first is forgotten first, which is safe as far as the
+ * log itself is in order. Not thread-safe.
  */
 final class Tombstones {
 

@@ -23,8 +23,8 @@ final class TopicCache {
     private static final int MAX_CACHED_FILTERS = 16_384;
 
     /**
-     * More names than that do not stay in the processor's nearer caches: each partition has its own, and all records pass
-     * through those caches, too.
+     * More names than that do not stay in the processor's nearer caches: each partition has its own, and all records
+     * pass through those caches, too.
      */
     private static final int MANY = 128;
 
@@ -80,10 +80,10 @@ final class TopicCache {
         return matches;
     }
 
-    void edgesOfEverywhere(Entry entry, int[] edges, long stamp) {
+    void edgesOfEverywhere(Entry entry, int[] edges, long modCount) {
         young.bytes += 4L * (edges.length - entry.edgesOfEverywhere.length);
         entry.edgesOfEverywhere = edges;
-        entry.stamp = stamp;
+        entry.modCount = modCount;
     }
 
     /** Whether finding a name takes longer than matching it against one filter, because there are so many. */
@@ -111,7 +111,7 @@ final class TopicCache {
         private final byte[] bytes;
         private long[] states = NO_STATES;
         private int[] edgesOfEverywhere = NO_EDGES;
-        private long stamp = -1;
+        private long modCount = -1;
         private @Nullable Entry next;
 
         private Entry(int hash, byte[] bytes) {
@@ -125,7 +125,7 @@ final class TopicCache {
         }
 
         boolean isStamped(long wanted) {
-            return stamp == wanted;
+            return modCount == wanted;
         }
 
         private long heapBytes() {

@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The canonical form of a descriptor: set-like lists sorted and without repeats, nested and/or of one kind flattened,
- * and/or of one condition unwrapped, numbers in their shortest plain form.
+ * The canonical form of a descriptor: set-like lists sorted and without duplicates, nested and/or of one kind
+ * flattened, and/or of one condition unwrapped, numbers in their shortest plain form.
  */
 final class Canonical {
 
-    private static final int MOST_DIGITS = 40;
+    private static final int MAX_DIGITS = 40;
 
     private Canonical() {}
 
@@ -172,7 +172,7 @@ final class Canonical {
         }
         BigDecimal shortest = BigDecimal.valueOf(value).stripTrailingZeros();
         String plain = shortest.toPlainString();
-        return plain.length() <= MOST_DIGITS ? plain : shortest.toString();
+        return plain.length() <= MAX_DIGITS ? plain : shortest.toString();
     }
 
     /** A JSON string (RFC 8259 §7): only what must be escaped is. */

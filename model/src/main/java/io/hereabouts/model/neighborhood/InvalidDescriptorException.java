@@ -7,7 +7,7 @@ package io.hereabouts.model.neighborhood;
 public final class InvalidDescriptorException extends Exception {
 
     private static final long serialVersionUID = 1L;
-    private static final int MOST_CHARACTERS = 300;
+    private static final int MAX_CHARACTERS = 300;
 
     private final String path;
 
@@ -27,7 +27,7 @@ public final class InvalidDescriptorException extends Exception {
             int c = problem.codePointAt(i);
             int chars = Character.charCount(c);
             boolean isUnpaired = chars == 1 && Character.isSurrogate((char) c);
-            if (out.length() + chars > MOST_CHARACTERS) {
+            if (out.length() + chars > MAX_CHARACTERS) {
                 return out.append("...").toString();
             }
             out.appendCodePoint(Character.isISOControl(c) || isUnpaired ? '?' : c);

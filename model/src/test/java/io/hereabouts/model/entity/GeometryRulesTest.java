@@ -51,7 +51,7 @@ class GeometryRulesTest {
                 "POLYGON ((0 0, 2 2, 2 0, 0 2, 0 0))|Self-intersection at 1.0 1.0",
                 "POLYGON ((0 0, 4 0, 4 4, 0 4, 0 0), (5 5, 6 5, 6 6, 5 5))|5.0 5.0",
             })
-    void shouldSayWhatIsWrongAndWhere(String wkt, String problem) {
+    void shouldReportWhatIsWrongAndWhere(String wkt, String problem) {
         assertThat(GeometryRules.problem(geometry(wkt)).orElseThrow()).contains(problem);
     }
 

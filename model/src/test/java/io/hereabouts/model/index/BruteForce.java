@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the index must answer, by looking at everything; the rules are written anew and share no code with it. */
+/** What the index must answer, by looking at everything; the rules are rewritten and share no code with it. */
 final class BruteForce {
 
     private record Write(long epoch, long version, boolean removal, Set<String> ids) {

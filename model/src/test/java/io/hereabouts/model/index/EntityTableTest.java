@@ -55,7 +55,7 @@ class EntityTableTest {
                     table.remove(code, neighborhood);
                 }
             }
-            table.tidy();
+            table.compact();
             slices.put(neighborhood, wanted);
             expected.values().forEach(of -> of.remove(neighborhood));
             ids.forEach(id ->
@@ -68,7 +68,7 @@ class EntityTableTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void shouldHoldAfterAFillWhatItHoldsPairByPairInLessRoom(long seed) {
+    void shouldHoldAfterAFillWhatItHoldsPairByPairInLessMemory(long seed) {
         Random random = new Random(seed);
         EntityTable filled = new EntityTable();
         EntityTable stepwise = new EntityTable();
@@ -83,7 +83,7 @@ class EntityTableTest {
             for (int code : stepwise.intern(ids)) {
                 stepwise.add(code, n);
             }
-            stepwise.tidy();
+            stepwise.compact();
         }
         filled.fill(neighborhoods, slices);
         assertThat(filled.size()).isEqualTo(stepwise.size());
@@ -99,7 +99,7 @@ class EntityTableTest {
             for (int code : slices.entities(n)) {
                 filled.remove(code, n);
             }
-            filled.tidy();
+            filled.compact();
         }
         assertThat(filled.size()).isZero();
     }
@@ -121,7 +121,7 @@ class EntityTableTest {
             for (int code : table.intern(ids)) {
                 table.add(code, n * 70);
             }
-            table.tidy();
+            table.compact();
         }
         IntStack found = new IntStack();
         assertThat(table.neighborhoods(id(2), found)).isEqualTo(many);
@@ -130,7 +130,7 @@ class EntityTableTest {
         int code = table.intern(ids.subList(0, 1))[0];
         for (int n = 0; n < many; n++) {
             table.remove(code, n * 70);
-            table.tidy();
+            table.compact();
         }
         assertThat(table.neighborhoods(id(1), found)).isZero();
         assertThat(table.size()).isEqualTo(1);

@@ -52,7 +52,7 @@ class FilterIndexOracleTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void shouldNotDependOnOrderOrRepeats(long seed) {
+    void shouldNotDependOnOrderOrDuplicates(long seed) {
         Random random = new Random(seed);
         City city = new City(random);
         List<Write> writes = new ArrayList<>();

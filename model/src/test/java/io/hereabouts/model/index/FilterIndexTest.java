@@ -51,7 +51,7 @@ class FilterIndexTest {
     }
 
     @Test
-    void shouldHandOnToAnotherEdgeAndBackOnlyIfThereIsNone() {
+    void shouldRerouteToAnotherEdgeAndBackOnlyIfThereIsNone() {
         FilterIndex index = new FilterIndex(10, 0);
         index.applyInterest(shared("e1"), 1, 2);
         assertThat(handedOn(index, "e1")).isEqualTo("e1");
@@ -65,7 +65,7 @@ class FilterIndexTest {
     }
 
     @Test
-    void shouldHandOnToAnEdgeThatLivesEvenIfThatIsTheOneThatTried() {
+    void shouldRerouteToAnEdgeThatLivesEvenIfThatIsTheOneThatTried() {
         Set<EdgeId> living = new HashSet<>(Set.of(EdgeId.of("e1"), EdgeId.of("e3")));
         FilterIndex index = new FilterIndex(10, 0, living::contains);
         index.applyInterest(shared("e1"), 1, 2);
@@ -78,7 +78,7 @@ class FilterIndexTest {
     }
 
     @Test
-    void shouldComeToEachEdgeWhenWhatIsHandedOnIsHandedOnAgain() {
+    void shouldComeToEachEdgeWhenWhatIsReroutedIsReroutedAgain() {
         FilterIndex index = new FilterIndex(10, 0);
         List.of("e1", "e2", "e3").forEach(edge -> index.applyInterest(shared(edge), 1, 2));
         for (int entity = 0; entity < 100; entity++) {

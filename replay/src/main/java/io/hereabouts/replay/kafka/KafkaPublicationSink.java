@@ -27,13 +27,13 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes publications to the current generation of the Kafka topic {@code publications}, keyed by entity, in the partition that
- * {@link Partitions#partitionOf(EntityId, int)} says. Idempotent and in order within a partition; so many publications
- * at most are on their way. The first failure ends it. {@link #send} is for one thread.
+ * Writes publications to the current generation of the Kafka topic {@code publications}, keyed by entity, in the
+ * partition that {@link Partitions#partitionOf(EntityId, int)} says. Idempotent and in order within a partition; so
+ * many publications at most are in flight. The first failure ends it. {@link #send} is for one thread.
  */
 public final class KafkaPublicationSink implements PublicationSink {
 
-    /** Publications on their way at most. */
+    /** Publications in flight at most. */
     public static final int DEFAULT_IN_FLIGHT = 10_000;
 
     private static final long BUFFER_BYTES = 64L << 20;
@@ -42,7 +42,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     private final Producer<byte[], byte[]> producer;
     private final GenerationsTopic generations;
     private final int inFlight;
-    private final Semaphore room;
+    private final Semaphore permits;
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<Exception> failure = new AtomicReference<>();
 
@@ -54,7 +54,7 @@ public final class KafkaPublicationSink implements PublicationSink {
         this.generations = generations;
         this.topics = topics;
         this.inFlight = inFlight;
-        this.room = new Semaphore(inFlight);
+        this.permits = new Semaphore(inFlight);
     }
 
     /**
@@ -112,10 +112,10 @@ public final class KafkaPublicationSink implements PublicationSink {
     @Override
     public void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
         followGeneration();
-        room.acquire();
+        permits.acquire();
         boolean sent = false;
         try {
-            refuseAfterFailure();
+            throwIfFailed();
             byte[] key = entity.bytes();
             // what becomes of it the callback hears, and then whoever sends or flushes next
             var unused = producer.send(
@@ -124,16 +124,16 @@ public final class KafkaPublicationSink implements PublicationSink {
                             Partitions.partitionOf(key, topics.partitions()),
                             key,
                             Framing.encode(publication)),
-                    (metadata, e) -> settled(e));
+                    (metadata, e) -> completed(e));
             sent = true;
         } catch (InterruptException e) {
             throw interrupted(e);
         } catch (KafkaException | IllegalStateException e) {
             failure.compareAndSet(null, e);
-            refuseAfterFailure();
+            throwIfFailed();
         } finally {
             if (!sent) {
-                room.release();
+                permits.release();
             }
         }
     }
@@ -147,13 +147,13 @@ public final class KafkaPublicationSink implements PublicationSink {
         }
     }
 
-    private void settled(@Nullable Exception e) {
+    private void completed(@Nullable Exception e) {
         if (e == null) {
             acknowledged.incrementAndGet();
         } else {
             failure.compareAndSet(null, e);
         }
-        room.release();
+        permits.release();
     }
 
     @Override
@@ -163,9 +163,9 @@ public final class KafkaPublicationSink implements PublicationSink {
         } catch (InterruptException e) {
             throw interrupted(e);
         }
-        room.acquire(inFlight);
-        room.release(inFlight);
-        refuseAfterFailure();
+        permits.acquire(inFlight);
+        permits.release(inFlight);
+        throwIfFailed();
     }
 
     /** Kafka's unchecked twin of {@link InterruptedException} sets the thread's flag again. */
@@ -181,10 +181,10 @@ public final class KafkaPublicationSink implements PublicationSink {
         return acknowledged.get();
     }
 
-    private void refuseAfterFailure() throws SinkFailedException {
+    private void throwIfFailed() throws SinkFailedException {
         Exception e = failure.get();
         if (e != null) {
-            throw new SinkFailedException("Kafka did not take a publication: " + e, e);
+            throw new SinkFailedException("Failed to write a publication to Kafka: " + e, e);
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.ExecutionException;
 public final class MqttFailures {
 
     /** Reasons to disconnect that pass by themselves; after any other the same would happen again. */
-    private static final Set<Mqtt5ReasonCode> PASSING = Set.of(
+    private static final Set<Mqtt5ReasonCode> TRANSIENT = Set.of(
             Mqtt5DisconnectReasonCode.SERVER_BUSY,
             Mqtt5DisconnectReasonCode.SERVER_SHUTTING_DOWN,
             Mqtt5DisconnectReasonCode.KEEP_ALIVE_TIMEOUT,
@@ -29,14 +29,14 @@ public final class MqttFailures {
     private MqttFailures() {}
 
     /** Whether connecting again may help; yes where no reason was given. */
-    static boolean passes(Throwable failure) {
-        return !(cause(failure) instanceof Mqtt5DisconnectException told)
-                || PASSING.contains(told.getMqttMessage().getReasonCode());
+    static boolean isTransient(Throwable failure) {
+        return !(cause(failure) instanceof Mqtt5DisconnectException disconnect)
+                || TRANSIENT.contains(disconnect.getMqttMessage().getReasonCode());
     }
 
     /**
-     * Reason code and reason string, of a SUBACK those of the first filter that was refused; what happened where there is
-     * no code.
+     * Reason code and reason string, of a SUBACK those of the first filter that was refused; what happened where there
+     * is no code.
      */
     public static String of(Throwable failure) {
         Throwable cause = cause(failure);
@@ -56,9 +56,10 @@ public final class MqttFailures {
                     refused.getMqttMessage().getReasonCode(),
                     refused.getMqttMessage().getReasonString());
         }
-        if (cause instanceof Mqtt5DisconnectException told) {
+        if (cause instanceof Mqtt5DisconnectException disconnect) {
             return text(
-                    told.getMqttMessage().getReasonCode(), told.getMqttMessage().getReasonString());
+                    disconnect.getMqttMessage().getReasonCode(),
+                    disconnect.getMqttMessage().getReasonString());
         }
         if (cause instanceof Mqtt5ConnAckException refused) {
             return text(

@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes through an edge: MQTT 5 over TCP at QoS 1, with the entity as user property. So many publications at most are
- * on their way, and never more than the edge lets a client have. They are sent in order; after a lost connection those
- * without acknowledgement are sent again in their order, before any other: at least once.
+ * Publishes through an edge: MQTT 5 over TCP at QoS 1, with the entity as user property. So many publications at most
+ * are on their way, and never more than the edge lets a client have. They are sent in order; after a lost connection
+ * those without acknowledgement are sent again in their order, before any other: at least once.
  *
  * <p>A publication that the edge refuses for itself is counted. Everything else ends the replay: a refusal for now
  * (0x97, which could not be repeated without overtaking), a DISCONNECT that would come again, and an edge that does not
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MqttPublicationSink implements PublicationSink {
 
-    /** Publications on their way at most. */
+    /** Publications in flight at most. */
     public static final int DEFAULT_IN_FLIGHT = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(MqttPublicationSink.class);
@@ -55,9 +55,9 @@ public final class MqttPublicationSink implements PublicationSink {
     private static final long CLOSE_SECONDS = 5;
 
     private final MqttAddress edge;
-    private final Duration patience;
+    private final Duration timeout;
     private final Mqtt5AsyncClient client;
-    private final Semaphore room = new Semaphore(0);
+    private final Semaphore permits = new Semaphore(0);
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong refusals = new AtomicLong();
     private final Map<String, Long> refused = new ConcurrentHashMap<>();
@@ -71,9 +71,9 @@ public final class MqttPublicationSink implements PublicationSink {
 
     private int window;
 
-    private MqttPublicationSink(MqttAddress edge, Mqtt5ClientBuilder client, Duration patience) {
+    private MqttPublicationSink(MqttAddress edge, Mqtt5ClientBuilder client, Duration timeout) {
         this.edge = edge;
-        this.patience = patience;
+        this.timeout = timeout;
         this.client = client.identifier("hereabouts-replay-" + UUID.randomUUID())
                 .serverHost(edge.host())
                 .serverPort(edge.port())
@@ -85,23 +85,22 @@ public final class MqttPublicationSink implements PublicationSink {
     /**
      * Connects.
      *
-     * @param inFlight publications on their way at most, at least 1; fewer if the edge's receive maximum is smaller
-     * @param patience how long the edge may acknowledge nothing that is on its way; at least 1 s
+     * @param inFlight publications in flight at most, at least 1; fewer if the edge's receive maximum is smaller
+     * @param timeout how long the edge may acknowledge nothing that is in flight; at least 1 s
      * @throws SinkFailedException if the edge does not answer, or refuses the connection
      */
-    public static MqttPublicationSink open(MqttAddress edge, int inFlight, Duration patience)
+    public static MqttPublicationSink open(MqttAddress edge, int inFlight, Duration timeout)
             throws SinkFailedException, InterruptedException {
-        return open(edge, Mqtt5Client.builder(), inFlight, patience);
+        return open(edge, Mqtt5Client.builder(), inFlight, timeout);
     }
 
-    private static MqttPublicationSink open(
-            MqttAddress edge, Mqtt5ClientBuilder client, int inFlight, Duration patience)
+    private static MqttPublicationSink open(MqttAddress edge, Mqtt5ClientBuilder client, int inFlight, Duration timeout)
             throws SinkFailedException, InterruptedException {
-        if (inFlight < 1 || patience.compareTo(Duration.ofSeconds(1)) < 0) {
+        if (inFlight < 1 || timeout.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException(
-                    "expected at least 1 in flight and 1 s, found " + inFlight + " and " + patience);
+                    "expected at least 1 in flight and 1 s, found " + inFlight + " and " + timeout);
         }
-        MqttPublicationSink sink = new MqttPublicationSink(edge, client, patience);
+        MqttPublicationSink sink = new MqttPublicationSink(edge, client, timeout);
         try {
             sink.connect(inFlight);
             return sink;
@@ -123,11 +122,12 @@ public final class MqttPublicationSink implements PublicationSink {
 
     private void connect(int inFlight) throws SinkFailedException, InterruptedException {
         try {
-            client.connect().get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            client.connect().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new SinkFailedException("cannot connect to " + edge + ": " + MqttFailures.of(e), e);
         } catch (TimeoutException e) {
-            throw new SinkFailedException("cannot connect to " + edge + ": no answer in time", e);
+            throw new SinkFailedException(
+                    "cannot connect to " + edge + ": no CONNACK within " + timeout.toSeconds() + " s", e);
         }
         int receiveMaximum = client.getConfig()
                 .getConnectionConfig()
@@ -135,7 +135,7 @@ public final class MqttPublicationSink implements PublicationSink {
                 .orElse(1);
         window = Math.min(inFlight, receiveMaximum);
         progressed();
-        room.release(window);
+        permits.release(window);
     }
 
     private void connected() {
@@ -144,7 +144,7 @@ public final class MqttPublicationSink implements PublicationSink {
             var unused = client.disconnect();
         } else if (!lost.isEmpty()) {
             lost = "";
-            LOG.warn("connected to {} again; what it has not acknowledged is sent again", edge);
+            LOG.warn("Reconnected to {}; resending unacknowledged publications", edge);
         }
     }
 
@@ -153,12 +153,12 @@ public final class MqttPublicationSink implements PublicationSink {
             return;
         }
         String reason = MqttFailures.of(context.getCause());
-        if (!MqttFailures.passes(context.getCause())) {
+        if (!MqttFailures.isTransient(context.getCause())) {
             fail(edge + " has disconnected: " + reason, context.getCause());
             return;
         }
         if (lost.isEmpty()) {
-            LOG.warn("connection to {} is lost: {}; connecting again", edge, reason);
+            LOG.warn("Lost the connection to {}: {}; reconnecting", edge, reason);
         }
         lost = reason;
         long attempts = Math.min(10, context.getReconnector().getAttempts());
@@ -171,11 +171,11 @@ public final class MqttPublicationSink implements PublicationSink {
     @Override
     public void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
         await(1);
-        if (room.availablePermits() == window - 1) {
+        if (permits.availablePermits() == window - 1) {
             progressed();
         }
         var unused = client.publish(publish(entity, publication))
-                .whenComplete((result, e) -> settled(entity, publication, result, e));
+                .whenComplete((result, e) -> completed(entity, publication, result, e));
     }
 
     private static Mqtt5Publish publish(EntityId entity, Publication publication) {
@@ -196,7 +196,7 @@ public final class MqttPublicationSink implements PublicationSink {
                         .build();
     }
 
-    private void settled(
+    private void completed(
             EntityId entity, Publication publication, @Nullable Mqtt5PublishResult result, @Nullable Throwable thrown) {
         Throwable error = result == null ? thrown : result.getError().orElse(null);
         if (error == null) {
@@ -215,36 +215,36 @@ public final class MqttPublicationSink implements PublicationSink {
                         count == LOGGED ? "; further ones are only counted" : "");
             }
         } else {
-            fail(edge + " did not take a publication about " + entity + ": " + MqttFailures.of(error), error);
+            fail(edge + " did not accept a publication about " + entity + ": " + MqttFailures.of(error), error);
         }
         progressed();
-        room.release();
+        permits.release();
     }
 
     @Override
     public void flush() throws SinkFailedException, InterruptedException {
         await(window);
-        room.release(window);
+        permits.release(window);
     }
 
-    /** Acquires room. A failed connection need not give back any: so this looks up now and then. */
-    private void await(int permits) throws SinkFailedException, InterruptedException {
-        refuseIfUseless();
-        while (!room.tryAcquire(permits, CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-            refuseIfUseless();
+    /** Backpressure. A failed connection need not release its permits, so this checks for a failure periodically. */
+    private void await(int count) throws SinkFailedException, InterruptedException {
+        throwIfFailed();
+        while (!permits.tryAcquire(count, CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+            throwIfFailed();
         }
         if (failure.get() != null) {
-            room.release(permits);
-            refuseIfUseless();
+            permits.release(count);
+            throwIfFailed();
         }
     }
 
-    private void refuseIfUseless() throws SinkFailedException {
-        boolean waiting = room.availablePermits() < window;
-        if (waiting && System.nanoTime() - progressNanos > patience.toNanos()) {
+    private void throwIfFailed() throws SinkFailedException {
+        boolean waiting = permits.availablePermits() < window;
+        if (waiting && System.nanoTime() - progressNanos > timeout.toNanos()) {
             String reason = lost;
             fail(
-                    edge + " has not acknowledged anything for " + patience.toSeconds() + " s"
+                    edge + " has not acknowledged anything for " + timeout.toSeconds() + " s"
                             + (reason.isEmpty() ? "" : ": " + reason),
                     new TimeoutException());
         }

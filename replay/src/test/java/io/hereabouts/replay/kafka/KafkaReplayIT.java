@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KafkaReplayIT {
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void shouldWriteEachRowOnceInItsPartitionAndInTimeOrderForEachEntity() throws Exception {
@@ -52,7 +52,7 @@ class KafkaReplayIT {
                     .append(i)
                     .append('\n');
         }
-        Path file = Files.writeString(folder.resolve("made.csv"), csv);
+        Path file = Files.writeString(directory.resolve("made.csv"), csv);
         Mapping mapping = Mapping.parse(
                 """
                 {"entity": "{id}", "topic": "s/{id}", "time": {"columns": ["at"], "format": "epoch-millis"},
@@ -160,7 +160,7 @@ class KafkaReplayIT {
     @Test
     void shouldFailWithCountsWhenKafkaDoesNotTakeAPublication() throws Exception {
         Path file = Files.writeString(
-                folder.resolve("big.csv"), "id,at,v\na,1,x\na,2," + "y".repeat(1_000_000) + "\na,3,x\n");
+                directory.resolve("big.csv"), "id,at,v\na,1,x\na,2," + "y".repeat(1_000_000) + "\na,3,x\n");
         String triple = "{v}{v}{v}";
         Mapping mapping = Mapping.parse(
                 """
@@ -171,7 +171,7 @@ class KafkaReplayIT {
             ReplayFailedException e = catchThrowableOfType(
                     ReplayFailedException.class, () -> kafka.replay(ReplayConfig.of(List.of(file), mapping), 1));
             assertThat(e)
-                    .hasMessageContaining("Kafka did not take a publication")
+                    .hasMessageContaining("Failed to write a publication to Kafka")
                     .hasMessageContaining("RecordTooLarge");
             assertThat(e.report().acknowledged()).isEqualTo(1);
             assertThat(e.report().sent()).isEqualTo(2);
@@ -181,7 +181,7 @@ class KafkaReplayIT {
     @Test
     void shouldGiveTheTwoHoursOfTheAutumnChangeTheirOwnTimes() throws Exception {
         Path made = Files.writeString(
-                folder.resolve("october.csv"),
+                directory.resolve("october.csv"),
                 """
                 mq_name;tag;stunde;q
                 TE001;27.10.2024;1;1
@@ -219,7 +219,7 @@ class KafkaReplayIT {
     @Test
     void shouldBringAllThatIsGoodOfAMessyFileAndRejectTheRestWithLineAndReason() throws Exception {
         Path messy = Files.writeString(
-                folder.resolve("messy.csv"),
+                directory.resolve("messy.csv"),
                 String.join(
                         "\r\n",
                         "\ufeffid;zeit;wert",
@@ -229,7 +229,7 @@ class KafkaReplayIT {
                         "C;01.03.2024 09:00;viel",
                         "\"D\";01.03.2024 06:00;",
                         "E;01.03.2024 10"));
-        Path rejects = folder.resolve("rejects.csv");
+        Path rejects = directory.resolve("rejects.csv");
         Mapping mapping = Mapping.parse(
                 """
                 {"entity": "{id}", "topic": "s/{id}", "separator": ";", "decimal": ",",

@@ -19,13 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds expired edges and has them removed. It runs in the resolver that owns partition 0 of {@code interests}. So there
- * is only one, another resolver takes over when that one dies, and it is among the only writers of {@code filters},
- * whose progress a removal waits for.
+ * Finds expired edges and has them removed. It runs in the resolver that owns partition 0 of {@code interests}. So
+ * there is only one, another resolver takes over when that one dies, and it is among the only writers of
+ * {@code filters}, whose progress a removal waits for.
  *
- * <p>An edge has expired if its last heartbeat is {@code edge.expiry} older than the last record of {@code edges}, and it
- * then does not answer a ping. Each scan writes a probe, so that log append time advances. All times are Kafka's, so the
- * clocks of hosts do not matter; and if Kafka's clock jumps, a live edge answers the ping.
+ * <p>An edge has expired if its last heartbeat is {@code edge.expiry} older than the last record of {@code edges}, and
+ * it then does not answer a ping. Each scan writes a probe, so that log append time advances. All times are Kafka's, so
+ * the clocks of hosts do not matter; and if Kafka's clock jumps, a live edge answers the ping.
  */
 public final class EdgeExpiry implements TopicFollower.Task {
 

@@ -34,12 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes an expired edge, step by step. First it removes the edge's lease, publishes the wills of its clients,
- * and removes its interests and subscriptions. When all resolvers and routers have caught up with that, it deletes the edge's
- * Kafka topic.
+ * Removes an expired edge, step by step. First it removes the edge's lease, publishes the wills of its clients, and
+ * removes its interests and subscriptions. When all resolvers and routers have caught up with that, it deletes the
+ * edge's Kafka topic.
  *
- * <p>Each step is recorded in {@code edges}, so that the next owner resumes from there, and a process that starts
- * with the edge's id waits where it must. Whether the edge has come back in time is decided by the records before the
+ * <p>Each step is recorded in {@code edges}, so that the next owner resumes from there, and a process that starts with
+ * the edge's id waits where it must. Whether the edge has come back in time is decided by the records before the
  * removal's own: a process that comes later sees that one. For one thread.
  */
 final class EdgeRemoval implements AutoCloseable {
@@ -276,8 +276,8 @@ final class EdgeRemoval implements AutoCloseable {
     }
 
     /**
-     * True if the group has read up to these end offsets. A partition without a commit counts as read: the group never read
-     * it, and will begin with what is there then.
+     * True if the group has read up to these end offsets. A partition without a commit counts as read: the group never
+     * read it, and will begin with what is there then.
      */
     private boolean hasRead(String group, Map<TopicPartition, Long> endOffsets) throws InterruptedException {
         try {

@@ -14,9 +14,9 @@ record MapBox(Envelope degrees, boolean pacific) {
 
     private static final double MARGIN = 0.06;
     /** Some 50 m, so that a single point has surroundings. */
-    private static final double LEAST_MARGIN = 0.0005;
+    private static final double MIN_MARGIN = 0.0005;
     /** A map of degrees makes no sense near the poles, but it should not divide by 0 there. */
-    private static final double LEAST_COSINE = 0.01;
+    private static final double MIN_COSINE = 0.01;
 
     /** A box around all of them with a margin; around the whole world if there are none. */
     static MapBox around(Iterable<Geometry> geometries) {
@@ -34,7 +34,7 @@ record MapBox(Envelope degrees, boolean pacific) {
         boolean pacific = plain.getWidth() > 180 && shifted.getWidth() < plain.getWidth();
         Envelope degrees = pacific ? shifted : plain;
         double cosine = cosine(degrees);
-        double margin = Math.max(LEAST_MARGIN, MARGIN * Math.max(degrees.getWidth() * cosine, degrees.getHeight()));
+        double margin = Math.max(MIN_MARGIN, MARGIN * Math.max(degrees.getWidth() * cosine, degrees.getHeight()));
         degrees.expandBy(margin / cosine, margin);
         return new MapBox(degrees, pacific);
     }
@@ -70,7 +70,7 @@ record MapBox(Envelope degrees, boolean pacific) {
 
     private static double cosine(Envelope box) {
         double middle = (box.getMinY() + box.getMaxY()) / 2;
-        return Math.max(LEAST_COSINE, StrictMath.cos(Math.toRadians(middle)));
+        return Math.max(MIN_COSINE, StrictMath.cos(Math.toRadians(middle)));
     }
 
     private static double eastern(double longitude) {

@@ -1,6 +1,6 @@
 package io.hereabouts.resolver.exporting;
 
-import io.hereabouts.resolver.exporting.SceneLayer.Thing;
+import io.hereabouts.resolver.exporting.SceneLayer.Symbol;
 import java.io.StringWriter;
 import java.util.Comparator;
 import java.util.List;
@@ -15,8 +15,8 @@ import org.locationtech.jts.geom.Coordinate;
  */
 final class MapDrawing {
 
-    private static final int MOST_LABELS = 40;
-    private static final int MOST_LABELS_OF_MEANT = 25;
+    private static final int MAX_LABELS = 40;
+    private static final int MAX_LABELS_OF_MEANT = 25;
     private static final String SVG = "http://www.w3.org/2000/svg";
 
     private final NeighborhoodScene scene;
@@ -95,7 +95,7 @@ final class MapDrawing {
                 .toList();
         for (int dimension = 2; dimension >= 0; dimension--) {
             for (SceneLayer layer : layers) {
-                things(layer, dimension);
+                symbols(layer, dimension);
             }
         }
         if (labels) {
@@ -105,11 +105,11 @@ final class MapDrawing {
         Svg.line(xml);
     }
 
-    private void things(SceneLayer layer, int dimension) throws XMLStreamException {
-        List<Thing> things = layer.things().stream()
-                .filter(thing -> thing.geometry().getDimension() == dimension)
+    private void symbols(SceneLayer layer, int dimension) throws XMLStreamException {
+        List<Symbol> symbols = layer.symbols().stream()
+                .filter(symbol -> symbol.geometry().getDimension() == dimension)
                 .toList();
-        if (things.isEmpty()) {
+        if (symbols.isEmpty()) {
             return;
         }
         LayerStyle style = LayerStyle.of(layer);
@@ -117,18 +117,18 @@ final class MapDrawing {
         Svg.attributes(xml, "stroke-linejoin", "round", "stroke-linecap", "round", "fill-rule", "evenodd");
         Svg.style(xml, style, dimension);
         Svg.line(xml);
-        for (Thing thing : things) {
-            thing(thing, style);
+        for (Symbol symbol : symbols) {
+            symbol(symbol, style);
         }
         xml.writeEndElement();
         Svg.line(xml);
     }
 
-    private void thing(Thing thing, LayerStyle style) throws XMLStreamException {
-        SvgPaths paths = SvgPaths.of(thing.geometry(), projection);
+    private void symbol(Symbol symbol, LayerStyle style) throws XMLStreamException {
+        SvgPaths paths = SvgPaths.of(symbol.geometry(), projection);
         xml.writeStartElement("g");
         xml.writeStartElement("title");
-        xml.writeCharacters(Svg.printable(thing.title()));
+        xml.writeCharacters(Svg.printable(symbol.title()));
         xml.writeEndElement();
         if (!paths.areas().isEmpty()) {
             xml.writeEmptyElement("path");
@@ -149,8 +149,8 @@ final class MapDrawing {
     /** Labels all things if they are few, else those of the neighborhood if these are few. */
     private void labels() throws XMLStreamException {
         long meant = count(true);
-        boolean all = meant + count(false) <= MOST_LABELS;
-        if (!all && meant > MOST_LABELS_OF_MEANT) {
+        boolean all = meant + count(false) <= MAX_LABELS;
+        if (!all && meant > MAX_LABELS_OF_MEANT) {
             return;
         }
         MapLabels places = new MapLabels(projection);
@@ -158,7 +158,7 @@ final class MapDrawing {
                 .filter(layer -> all || layer.kind().isMeant())
                 .sorted(Comparator.comparing(SceneLayer::kind).reversed())
                 .toList();
-        layers.forEach(layer -> layer.things().forEach(thing -> places.spare(thing.geometry())));
+        layers.forEach(layer -> layer.symbols().forEach(symbol -> places.keepClear(symbol.geometry())));
         xml.writeStartElement("g");
         Svg.attributes(
                 xml, "font-size", MapLabels.SIZE, "text-anchor", "middle", "stroke", "#ffffff", "stroke-width", 3);
@@ -166,10 +166,10 @@ final class MapDrawing {
         Svg.line(xml);
         for (SceneLayer layer : layers) {
             String colour = layer.kind().isMeant() ? "#222222" : "#8c8c8c";
-            for (Thing thing : layer.things()) {
-                var place = places.place(thing.label(), thing.geometry());
+            for (Symbol symbol : layer.symbols()) {
+                var place = places.place(symbol.label(), symbol.geometry());
                 if (place.isPresent()) {
-                    Svg.text(xml, thing.label(), place.get().x, place.get().y, "fill", colour);
+                    Svg.text(xml, symbol.label(), place.get().x, place.get().y, "fill", colour);
                 }
             }
         }
@@ -180,7 +180,7 @@ final class MapDrawing {
     private long count(boolean meant) {
         return scene.layers().stream()
                 .filter(layer -> layer.kind().isMeant() == meant)
-                .mapToLong(layer -> layer.things().size())
+                .mapToLong(layer -> layer.symbols().size())
                 .sum();
     }
 }

@@ -33,7 +33,7 @@ final class MapLabels {
     }
 
     /** Keeps labels off the points of a geometry that consists of points only. */
-    void spare(Geometry geometry) {
+    void keepClear(Geometry geometry) {
         if (geometry instanceof Puntal) {
             for (Coordinate point : geometry.getCoordinates()) {
                 Envelope dot = new Envelope(projection.pixel(projection.box().inBox(point)));

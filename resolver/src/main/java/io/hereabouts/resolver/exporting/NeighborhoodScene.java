@@ -29,7 +29,7 @@ import org.locationtech.jts.geom.Geometry;
 record NeighborhoodScene(MapBox box, List<SceneLayer> layers) {
 
     /** If more entities than this lie around a neighborhood, none of them is shown. */
-    static final int MOST_SURROUNDINGS = 3000;
+    static final int MAX_SURROUNDINGS = 3000;
 
     NeighborhoodScene {
         layers = List.copyOf(layers);
@@ -53,7 +53,8 @@ record NeighborhoodScene(MapBox box, List<SceneLayer> layers) {
                         inline.add(geometry.wkt());
                     }
                 });
-        List<Geometry> brought = inline.stream().map(GeometryCodec::readWkt).toList();
+        List<Geometry> inlineGeometries =
+                inline.stream().map(GeometryCodec::readWkt).toList();
 
         SortedMap<EntityId, PhysicalEntity> meant = new TreeMap<>();
         world.scan(entity -> {
@@ -61,17 +62,18 @@ record NeighborhoodScene(MapBox box, List<SceneLayer> layers) {
                 meant.put(entity.id(), entity);
             }
         });
-        List<Geometry> all = new ArrayList<>(brought);
+        List<Geometry> all = new ArrayList<>(inlineGeometries);
         meant.values().forEach(entity -> all.add(entity.geometry()));
         MapBox box = MapBox.around(all);
 
         SortedMap<EntityId, PhysicalEntity> nearby = new TreeMap<>();
         world.scan(entity -> {
-            if (nearby.size() <= MOST_SURROUNDINGS && !meant.containsKey(entity.id()) && box.sees(entity.geometry())) {
+            if (nearby.size() <= MAX_SURROUNDINGS && !meant.containsKey(entity.id()) && box.sees(entity.geometry())) {
                 nearby.put(entity.id(), entity);
             }
         });
-        return new NeighborhoodScene(box, new SceneLayers(descriptor, resolution, stages).of(meant, brought, nearby));
+        return new NeighborhoodScene(
+                box, new SceneLayers(descriptor, resolution, stages).of(meant, inlineGeometries, nearby));
     }
 
     /** The stage in which each entity of a stage appears. */

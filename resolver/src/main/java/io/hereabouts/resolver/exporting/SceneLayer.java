@@ -9,7 +9,7 @@ import org.locationtech.jts.geom.Geometry;
  * @param stage index of the stage; 0 if it is no stage
  * @param caption what the legend says of it
  */
-record SceneLayer(Kind kind, int stage, String caption, List<Thing> things) {
+record SceneLayer(Kind kind, int stage, String caption, List<Symbol> symbols) {
 
     /** From what lies at the bottom of the map to what lies on top. */
     enum Kind {
@@ -27,14 +27,14 @@ record SceneLayer(Kind kind, int stage, String caption, List<Thing> things) {
     }
 
     /**
-     * One thing on the map.
+     * One symbol on the map.
      *
      * @param label short, drawn beside it where there is room
      * @param title shown when the mouse is over it
      */
-    record Thing(String label, String title, Geometry geometry) {}
+    record Symbol(String label, String title, Geometry geometry) {}
 
     SceneLayer {
-        things = List.copyOf(things);
+        symbols = List.copyOf(symbols);
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  * @param replies to edges; the input of a replied request is finished once the reply is sent
  * @param done inputs that need no reply
  * @param resolutions neighborhoods to resolve
- * @param statuses what edges are told without having asked
+ * @param statuses status updates, which edges get without a request
  */
 record Decision(
         List<Write> writes,

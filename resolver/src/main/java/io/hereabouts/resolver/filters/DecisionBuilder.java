@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** Collects one decision. */
 final class DecisionBuilder {
 
-    private final Supplier<EpochVersion> stamps;
+    private final Supplier<EpochVersion> epochVersions;
     /** Of the writes that come next. */
-    EpochVersion stamp;
+    EpochVersion epochVersion;
 
     final List<Write> writes = new ArrayList<>();
     final List<Reply> replies = new ArrayList<>();
@@ -26,15 +26,15 @@ final class DecisionBuilder {
     final List<Resolve> resolutions = new ArrayList<>();
     final List<StatusUpdate> statuses = new ArrayList<>();
 
-    /** @param stamps each higher than the one before */
-    DecisionBuilder(Supplier<EpochVersion> stamps) {
-        this.stamps = stamps;
-        this.stamp = stamps.get();
+    /** @param epochVersions each higher than the one before */
+    DecisionBuilder(Supplier<EpochVersion> epochVersions) {
+        this.epochVersions = epochVersions;
+        this.epochVersion = epochVersions.get();
     }
 
     /** What is written from now on is newer than all before it, under whatever key. */
-    void nextStamp() {
-        stamp = stamps.get();
+    void nextVersion() {
+        epochVersion = epochVersions.get();
     }
 
     void write(Write write) {
@@ -61,7 +61,7 @@ final class DecisionBuilder {
         }
         Interest interest = request.interest();
         BitSet before = n.interests.put(interest, (BitSet) n.slices.clone());
-        n.slices.stream().forEach(p -> write(new Write.PutInterest(p, interest, stamp, request.requestId())));
+        n.slices.stream().forEach(p -> write(new Write.PutInterest(p, interest, epochVersion, request.requestId())));
         dropElsewhere(interest, before, n.slices);
         if ((request.input() == null && !n.unchecked) || !n.unknown.isEmpty()) {
             // whoever did not ask gets no answer, and no answer says which references are missing: a status tells both.
@@ -79,18 +79,20 @@ final class DecisionBuilder {
     /** Replaces the neighborhood's slices by those of the filter, and puts its interests where the slices are. */
     void install(Neighborhood n, SpatialFilter filter) {
         BitSet concerned = filter.partitions();
-        boolean isNews = filter.digest() != n.digest || !filter.unknown().equals(n.unknown) || !n.failure.isEmpty();
+        boolean changed = filter.digest() != n.digest || !filter.unknown().equals(n.unknown) || !n.failure.isEmpty();
         if (filter.digest() != n.digest || !concerned.equals(n.slices)) {
-            filter.slices().forEach(slice -> write(new Write.PutSlice(n.id, stamp, filter, slice)));
+            filter.slices().forEach(slice -> write(new Write.PutSlice(n.id, epochVersion, filter, slice)));
         }
         n.interests.forEach((interest, at) -> {
             concerned.stream()
                     .filter(p -> !at.get(p))
-                    .forEach(p -> write(new Write.PutInterest(p, interest, stamp, 0)));
+                    .forEach(p -> write(new Write.PutInterest(p, interest, epochVersion, 0)));
             dropElsewhere(interest, at, concerned);
         });
         n.interests.replaceAll((interest, at) -> (BitSet) concerned.clone());
-        n.slices.stream().filter(p -> !concerned.get(p)).forEach(p -> write(new Write.DropSlice(p, n.id, stamp)));
+        n.slices.stream()
+                .filter(p -> !concerned.get(p))
+                .forEach(p -> write(new Write.DropSlice(p, n.id, epochVersion)));
         n.slices = concerned;
         n.digest = filter.digest();
         n.worldVersion = filter.worldVersion();
@@ -101,21 +103,21 @@ final class DecisionBuilder {
         n.failure = "";
         n.failures = 0;
         n.since.clear();
-        if (isNews) {
-            tell(n);
+        if (changed) {
+            notifyEdges(n);
         }
     }
 
-    /** Leaves the neighborhood as it was, although the world may have changed; its edges are told so once. */
-    void keep(Neighborhood n, Refusal why) {
+    /** Leaves the neighborhood as it was, although the world may have changed; its edges are notified once. */
+    void keep(Neighborhood n, Refusal refusal) {
         if (n.failure.isEmpty()) {
-            n.failure = why.reason();
-            tell(n);
+            n.failure = refusal.reason();
+            notifyEdges(n);
         }
     }
 
-    /** Tells the edges that hold the neighborhood how it is. */
-    void tell(Neighborhood n) {
+    /** Sends a status update to the edges that hold the neighborhood. */
+    void notifyEdges(Neighborhood n) {
         Set<EdgeId> edges = n.interests.keySet().stream().map(Interest::edge).collect(Collectors.toSet());
         if (!edges.isEmpty()) {
             statuses.add(status(n, edges));
@@ -128,7 +130,9 @@ final class DecisionBuilder {
 
     private void dropElsewhere(Interest interest, @Nullable BitSet at, BitSet concerned) {
         if (at != null) {
-            at.stream().filter(p -> !concerned.get(p)).forEach(p -> write(new Write.DropInterest(p, interest, stamp)));
+            at.stream()
+                    .filter(p -> !concerned.get(p))
+                    .forEach(p -> write(new Write.DropInterest(p, interest, epochVersion)));
         }
     }
 

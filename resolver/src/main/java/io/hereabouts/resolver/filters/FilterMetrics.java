@@ -53,11 +53,11 @@ public final class FilterMetrics {
     }
 
     /** A change of the world was compared with the neighborhoods. */
-    void change(ChangeImpact reaction, Duration duration) {
+    void change(ChangeImpact impact, Duration duration) {
         Timer.builder("hereabouts.resolver.world.changes").register(meters).record(duration);
         meters.counter("hereabouts.resolver.footprints", "outcome", "unaffected")
-                .increment((double) reaction.lookedAt() - reaction.affected());
-        meters.counter("hereabouts.resolver.footprints", "outcome", "affected").increment(reaction.affected());
+                .increment((double) impact.examined() - impact.affected());
+        meters.counter("hereabouts.resolver.footprints", "outcome", "affected").increment(impact.affected());
     }
 
     /**

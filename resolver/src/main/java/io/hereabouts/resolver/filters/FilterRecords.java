@@ -16,8 +16,8 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a {@link Write} into a record of {@code filters}, and reads such records. Removals carry their stamp in two
- * headers. No state.
+ * Turns a {@link Write} into a record of {@code filters}, and reads such records. Removals carry their epoch version in
+ * two headers. No state.
  */
 final class FilterRecords {
 
@@ -26,8 +26,8 @@ final class FilterRecords {
     static ProducerRecord<byte[], byte[]> toRecord(String topic, Write write) {
         if (write instanceof Write.PutSlice put) {
             Slice value = new Slice(
-                    put.stamp().epoch(),
-                    put.stamp().version(),
+                    put.epochVersion().epoch(),
+                    put.epochVersion().version(),
                     put.filter().worldVersion(),
                     put.filter().total(),
                     put.slice().count(),
@@ -35,8 +35,8 @@ final class FilterRecords {
             return record(topic, write, Keys.slice(put.neighborhood()), Framing.encode(value));
         }
         if (write instanceof Write.PutInterest put) {
-            FilterInterest value =
-                    new FilterInterest(put.stamp().epoch(), put.stamp().version(), put.requestId());
+            FilterInterest value = new FilterInterest(
+                    put.epochVersion().epoch(), put.epochVersion().version(), put.requestId());
             return record(topic, write, Keys.filterInterest(put.interest()), Framing.encode(value));
         }
         if (write instanceof Write.DropSlice drop) {
@@ -63,16 +63,17 @@ final class FilterRecords {
         if (Keys.isSlice(key)) {
             NeighborhoodId neighborhood = Keys.parseSlice(key);
             if (value == null) {
-                listener.sliceGone(partition, neighborhood, stampOf(record.headers()));
+                listener.sliceDeleted(partition, neighborhood, epochVersionOf(record.headers()));
             } else {
                 Slice s = Framing.decode(value, Slice.class);
-                EpochVersion stamp = new EpochVersion(s.getOwnerEpoch(), s.getVersion());
-                listener.slicePut(partition, neighborhood, stamp, s.getCount(), s.getTotal(), s.getWorldVersion());
+                EpochVersion epochVersion = new EpochVersion(s.getOwnerEpoch(), s.getVersion());
+                listener.slicePut(
+                        partition, neighborhood, epochVersion, s.getCount(), s.getTotal(), s.getWorldVersion());
             }
         } else if (Keys.isFilterInterest(key)) {
             Interest interest = Keys.parseFilterInterest(key);
             if (value == null) {
-                listener.interestGone(partition, interest, stampOf(record.headers()));
+                listener.interestDeleted(partition, interest, epochVersionOf(record.headers()));
             } else {
                 FilterInterest i = Framing.decode(value, FilterInterest.class);
                 listener.interestPut(partition, interest, new EpochVersion(i.getOwnerEpoch(), i.getVersion()));
@@ -87,12 +88,12 @@ final class FilterRecords {
         List<Header> headers = value != null
                 ? List.of()
                 : EpochVersionHeaders.headers(
-                        write.stamp().epoch(), write.stamp().version());
+                        write.epochVersion().epoch(), write.epochVersion().version());
         return new ProducerRecord<>(topic, write.partition(), key, value, headers);
     }
 
-    /** A removal without a stamp, by hand perhaps, is older than everything. */
-    private static EpochVersion stampOf(Headers headers) {
+    /** A removal without a epoch version, by hand perhaps, is older than everything. */
+    private static EpochVersion epochVersionOf(Headers headers) {
         return new EpochVersion(
                 EpochVersionHeaders.epoch(headers).orElse(EpochVersion.NONE.epoch()),
                 EpochVersionHeaders.version(headers).orElse(EpochVersion.NONE.version()));

@@ -29,11 +29,11 @@ import java.util.function.Function;
  *   <li>a neighborhood is resolved at most once at a time, and while somebody holds it, not again unless a change of
  *       the world may touch it;
  *   <li>its joins and leaves take effect in the order in which they came;
- *   <li>every write under a key has a higher stamp than all writes before it;
+ *   <li>every write under a key has a higher epoch version than all writes before it;
  *   <li>an interest is written only to partitions that hold the neighborhood's slice, and after the slice;
  *   <li>a refused request changes nothing;
- *   <li>what is resolved and answered includes every change that was told before, unless the world changed under
- *       {@value #MAX_OVERTAKEN} resolutions in a row.
+ *   <li>what is resolved and answered includes every change that was applied before, unless the world changed under
+ *       {@value #MAX_RESTARTS} resolutions in a row.
  * </ul>
  *
  * <p>A join of a known neighborhood costs one record for each partition concerned; a change of the world costs a look
@@ -45,18 +45,18 @@ final class FilterRegistry {
      * How often a resolution is repeated because the world changed meanwhile; after that its result is used for the
      * time being.
      */
-    private static final int MAX_OVERTAKEN = 3;
+    private static final int MAX_RESTARTS = 3;
 
     private final long epoch;
     private final Neighborhoods neighborhoods;
     private final RefreshQueue refreshes;
-    private final RestoredNeighborhoods takenOver;
+    private final RestoredNeighborhoods restored;
 
     private long version;
-    private long seen;
+    private long appliedVersion;
 
     /**
-     * Takes over what is in {@code filters}.
+     * Restores what is in {@code filters}.
      *
      * @param epoch higher than that of any former owner
      * @param partitions of {@code filters}
@@ -74,7 +74,7 @@ final class FilterRegistry {
         this.epoch = epoch;
         this.neighborhoods = new Neighborhoods(partitions, lingerMillis);
         this.refreshes = new RefreshQueue(refreshes);
-        this.takenOver = new RestoredNeighborhoods(inventory, neighborhoods, unresolved);
+        this.restored = new RestoredNeighborhoods(inventory, neighborhoods, unresolved);
     }
 
     /** How many neighborhoods it knows, those that linger included. */
@@ -82,9 +82,9 @@ final class FilterRegistry {
         return neighborhoods.size();
     }
 
-    /** The version of the world up to which no more changes have to be told. */
-    long seen() {
-        return seen;
+    /** The version of the world up to which changes have been applied. */
+    long appliedVersion() {
+        return appliedVersion;
     }
 
     /** How many neighborhoods a change may have touched that still wait to be resolved again. */
@@ -93,18 +93,18 @@ final class FilterRegistry {
     }
 
     /**
-     * Compares what was taken over with what edges hold, once, before anything else: removes what nobody holds, asks
+     * Reconciles the restored state with what edges hold, once, before anything else: removes what nobody holds, asks
      * for what is missing, and lets slices without interests linger.
      *
      * @param held what edges hold, with the canonical descriptors
      * @param worldVersion that the world had a moment ago, 0 if it cannot be asked
      */
     Decision reconcile(Map<Interest, String> held, long worldVersion, long now) {
-        DecisionBuilder draft = draft();
+        DecisionBuilder builder = builder();
         for (Neighborhood n : neighborhoods.copy()) {
             for (Interest interest : List.copyOf(n.interests.keySet())) {
                 if (!held.containsKey(interest)) {
-                    draft.drop(n, interest);
+                    builder.drop(n, interest);
                 }
             }
             if (n.interests.isEmpty() && n.state == State.ACTIVE && !n.id.isEverywhere()) {
@@ -113,94 +113,96 @@ final class FilterRegistry {
             }
         }
         held.forEach((interest, descriptor) -> {
-            if (takenOver.isThere(interest)) {
+            if (restored.isInSync(interest)) {
                 neighborhoods.known(interest.neighborhood()).descriptor = descriptor;
             } else {
-                join(new Request(interest, 0, null), descriptor, draft);
+                join(new Request(interest, 0, null), descriptor, builder);
             }
         });
         neighborhoods.copy().forEach(n -> neighborhoods.settle(n, now));
         follow(worldVersion);
-        refresh(now, draft);
-        return draft.decision();
+        refresh(now, builder);
+        return builder.decision();
     }
 
     /**
-     * Finds out from which version on changes have to be told: the oldest one that any slices are of. Slices of a later
-     * version than the world has are from another world, and resolved again.
+     * Finds out from which version on changes have to be applied: the oldest one that any slices are of. Slices of a
+     * later version than the world has are from another world, and resolved again.
      */
     private void follow(long worldVersion) {
-        seen = worldVersion == 0 ? Long.MAX_VALUE : worldVersion;
+        appliedVersion = worldVersion == 0 ? Long.MAX_VALUE : worldVersion;
         for (Neighborhood n : neighborhoods.all()) {
             if (n.state == State.ACTIVE && !n.id.isEverywhere()) {
                 if (worldVersion > 0 && n.worldVersion > worldVersion) {
                     n.state = State.STALE;
                     refreshes.add(n.id);
                 } else {
-                    seen = Math.min(seen, n.worldVersion);
+                    appliedVersion = Math.min(appliedVersion, n.worldVersion);
                 }
             }
         }
-        seen = seen == Long.MAX_VALUE ? 0 : seen;
+        appliedVersion = appliedVersion == Long.MAX_VALUE ? 0 : appliedVersion;
     }
 
-    /** The references of what was taken over. The caller asks the world about them and tells {@link #checked}. */
+    /** The references of what was restored. The caller asks the world about them and calls {@link #checked}. */
     Set<EntityId> references() {
-        return takenOver.references();
+        return restored.references();
     }
 
     /**
      * Takes the world's answer about the {@link #references}, some time after {@link #reconcile}. From now on, whoever
-     * newly asks for a neighborhood with a missing reference is refused. Edges are told how the neighborhoods are that
-     * they hold.
+     * newly asks for a neighborhood with a missing reference is refused. Edges are notified of how the neighborhoods
+     * are that they hold.
      */
     Decision checked(MissingEntities missing) {
-        DecisionBuilder draft = draft();
-        takenOver.check(missing);
-        takenOver.tell(seen, draft);
-        return draft.decision();
+        DecisionBuilder builder = builder();
+        restored.check(missing);
+        restored.notifyEdges(appliedVersion, builder);
+        return builder.decision();
     }
 
     /** An edge wants an interest; the reply comes in this decision or, if it has to be resolved, in a later one. */
     Decision join(Request request, String descriptor) {
-        DecisionBuilder draft = draft();
-        join(request, descriptor, draft);
-        return draft.decision();
+        DecisionBuilder builder = builder();
+        join(request, descriptor, builder);
+        return builder.decision();
     }
 
     /** An edge no longer holds an interest. */
     Decision leave(Interest interest, InputOffset input, long now) {
-        DecisionBuilder draft = draft();
+        DecisionBuilder builder = builder();
         Neighborhood n = neighborhoods.get(interest.neighborhood());
         if (n != null && n.state == State.RESOLVING) {
             n.waiting.add(new Waiting(new Request(interest, 0, input), false));
         } else {
-            draft.done.add(input);
+            builder.done.add(input);
             if (n != null) {
                 n.waiting.removeIf(w -> w.request().interest().equals(interest));
-                draft.drop(n, interest);
+                builder.drop(n, interest);
                 neighborhoods.settle(n, now);
             }
         }
-        return draft.decision();
+        return builder.decision();
     }
 
     /**
      * The world has a new version. Neighborhoods that this can affect are resolved again.
      *
-     * @param change later than all that were told before
+     * @param change later than all earlier ones
      */
     ChangeImpact changed(WorldChange change, long now) {
-        DecisionBuilder draft = draft();
-        seen = change.version();
-        int lookedAt = 0;
+        DecisionBuilder builder = builder();
+        appliedVersion = change.version();
+        int examined = 0;
         int affected = 0;
         for (Neighborhood n : neighborhoods.all()) {
             if (n.state == State.RESOLVING) {
                 n.since.add(change);
-            } else if (n.state == State.ACTIVE && !n.id.isEverywhere() && Neighborhood.isNews(n.worldVersion, change)) {
-                lookedAt++;
-                if (takenOver.footprint(n).isTouchedBy(change)) {
+            } else if (n.state == State.ACTIVE
+                    && !n.id.isEverywhere()
+                    && Neighborhood.isNewer(n.worldVersion, change)) {
+                examined++;
+                if (restored.footprint(n).isTouchedBy(change)) {
                     affected++;
                     n.state = State.STALE;
                     refreshes.add(n.id);
@@ -209,45 +211,45 @@ final class FilterRegistry {
                 }
             }
         }
-        takenOver.tell(seen, draft);
-        refresh(now, draft);
-        return new ChangeImpact(draft.decision(), lookedAt, affected);
+        restored.notifyEdges(appliedVersion, builder);
+        refresh(now, builder);
+        return new ChangeImpact(builder.decision(), examined, affected);
     }
 
     /** A neighborhood was resolved: writes what changed, then serves everything that waited for it, in order. */
     Decision resolved(NeighborhoodId id, SpatialFilter filter, long now) {
-        DecisionBuilder draft = draft();
+        DecisionBuilder builder = builder();
         Neighborhood n = neighborhoods.get(id);
         if (n != null && n.state == State.RESOLVING) {
-            boolean late = n.isOvertaken(filter);
-            if (late && n.overtaken < MAX_OVERTAKEN) {
-                n.overtaken++;
-                again(n, draft);
-                return draft.decision();
+            boolean outdated = n.isOutdated(filter);
+            if (outdated && n.restarts < MAX_RESTARTS) {
+                n.restarts++;
+                requestResolution(n, builder);
+                return builder.decision();
             }
             refreshes.ended(id);
             n.state = State.ACTIVE;
-            draft.install(n, filter);
-            serve(n, draft);
-            if (late) {
+            builder.install(n, filter);
+            serve(n, builder);
+            if (outdated) {
                 n.state = State.STALE;
                 refreshes.add(id);
             }
             neighborhoods.settle(n, now);
         }
-        refresh(now, draft);
-        return draft.decision();
+        refresh(now, builder);
+        return builder.decision();
     }
 
-    private void serve(Neighborhood n, DecisionBuilder draft) {
+    private void serve(Neighborhood n, DecisionBuilder builder) {
         for (Waiting w = n.waiting.poll(); w != null; w = n.waiting.poll()) {
-            // an edge may have left and come back meanwhile: a removal wins over a write of the same stamp
-            draft.nextStamp();
+            // an edge may have left and come back meanwhile: a removal wins over a write of the same epoch version
+            builder.nextVersion();
             if (!w.join()) {
-                draft.drop(n, w.request().interest());
-                draft.finish(w.request());
+                builder.drop(n, w.request().interest());
+                builder.finish(w.request());
             } else {
-                accept(n, w.request(), Outcome.NEW, draft);
+                accept(n, w.request(), Outcome.NEW, builder);
             }
         }
     }
@@ -257,7 +259,7 @@ final class FilterRegistry {
      * is tried again later.
      */
     Decision refused(NeighborhoodId id, Refusal refusal, long now) {
-        DecisionBuilder draft = draft();
+        DecisionBuilder builder = builder();
         Neighborhood n = neighborhoods.get(id);
         if (n != null && n.state == State.RESOLVING) {
             refreshes.ended(id);
@@ -268,98 +270,98 @@ final class FilterRegistry {
                 if (w.isOwn()) {
                     n.waiting.add(w);
                 } else if (w.join()) {
-                    draft.reply(Reply.refused(w.request(), refusal));
+                    builder.reply(Reply.refused(w.request(), refusal));
                 } else {
                     n.waiting.removeIf(
                             own -> own.request().interest().equals(w.request().interest()));
-                    draft.drop(n, w.request().interest());
-                    draft.finish(w.request());
+                    builder.drop(n, w.request().interest());
+                    builder.finish(w.request());
                 }
             }
             if (n.isHeld()) {
                 refreshes.addLater(id, now, ++n.failures);
-                draft.keep(n, refusal);
+                builder.keep(n, refusal);
             }
             neighborhoods.settle(n, now);
         }
-        refresh(now, draft);
-        return draft.decision();
+        refresh(now, builder);
+        return builder.decision();
     }
 
     /** Removes the slices of neighborhoods that nobody has held for long enough, and tries again what failed. */
     Decision due(long now) {
-        DecisionBuilder draft = draft();
+        DecisionBuilder builder = builder();
         for (Neighborhood n : neighborhoods.due(now)) {
-            n.slices.stream().forEach(p -> draft.write(new Write.DropSlice(p, n.id, draft.stamp)));
+            n.slices.stream().forEach(p -> builder.write(new Write.DropSlice(p, n.id, builder.epochVersion)));
         }
-        refresh(now, draft);
-        return draft.decision();
+        refresh(now, builder);
+        return builder.decision();
     }
 
     /**
-     * Somebody wrote an interest or its removal. If that was a former owner that came late, the key is written again
+     * Somebody wrote an interest or its removal. If that was a zombie, the key is written again
      * behind it, since a reader that comes after a compaction finds only the last record.
      */
-    Decision observed(int partition, Interest interest, EpochVersion stamp) {
-        DecisionBuilder draft = draft();
-        if (stamp.epoch() < epoch) {
+    Decision observed(int partition, Interest interest, EpochVersion epochVersion) {
+        DecisionBuilder builder = builder();
+        if (epochVersion.epoch() < epoch) {
             Neighborhood n = neighborhoods.get(interest.neighborhood());
             BitSet at = n == null ? null : n.interests.get(interest);
-            draft.write(
+            builder.write(
                     at != null && at.get(partition)
-                            ? new Write.PutInterest(partition, interest, draft.stamp, 0)
-                            : new Write.DropInterest(partition, interest, draft.stamp));
+                            ? new Write.PutInterest(partition, interest, builder.epochVersion, 0)
+                            : new Write.DropInterest(partition, interest, builder.epochVersion));
         }
-        return draft.decision();
+        return builder.decision();
     }
 
     /** As {@link #observed(int, Interest, Stamp)}, for a slice. One that is held is resolved again. */
-    Decision observed(int partition, NeighborhoodId id, EpochVersion stamp) {
-        DecisionBuilder draft = draft();
-        if (stamp.epoch() < epoch) {
+    Decision observed(int partition, NeighborhoodId id, EpochVersion epochVersion) {
+        DecisionBuilder builder = builder();
+        if (epochVersion.epoch() < epoch) {
             Neighborhood n = neighborhoods.get(id);
             if (n == null || !n.slices.get(partition)) {
-                draft.write(new Write.DropSlice(partition, id, draft.stamp));
+                builder.write(new Write.DropSlice(partition, id, builder.epochVersion));
             } else {
                 n.digest = 0;
                 if (n.state == State.ACTIVE) {
                     n.state = State.STALE;
                     if (!n.interests.isEmpty() && !n.descriptor.isEmpty()) {
-                        resolve(n, draft);
+                        resolve(n, builder);
                     }
                 }
             }
         }
-        return draft.decision();
+        return builder.decision();
     }
 
-    private void join(Request request, String descriptor, DecisionBuilder draft) {
+    private void join(Request request, String descriptor, DecisionBuilder builder) {
         NeighborhoodId id = request.interest().neighborhood();
         NeighborhoodId sameHandle = neighborhoods.sameHandle(id);
         if (sameHandle != null) {
-            draft.reply(Reply.refused(request, Refusal.sameHandle(id, sameHandle)));
+            builder.reply(Reply.refused(request, Refusal.sameHandle(id, sameHandle)));
             return;
         }
         Neighborhood n = neighborhoods.known(id);
         n.descriptor = descriptor;
-        if (n.state == State.ACTIVE && n.isNew(request) && takenOver.isDoubtful(n)) {
+        if (n.state == State.ACTIVE && n.isNew(request) && restored.hasUncheckedReferences(n)) {
             n.state = State.STALE;
         }
         switch (n.state) {
-            case ACTIVE -> accept(n, request, id.isEverywhere() ? Outcome.EVERYWHERE : Outcome.KNOWN, draft);
+            case ACTIVE -> accept(n, request, id.isEverywhere() ? Outcome.EVERYWHERE : Outcome.KNOWN, builder);
             case RESOLVING -> n.waiting.add(new Waiting(request, true));
             case STALE -> {
                 n.waiting.add(new Waiting(request, true));
-                resolve(n, draft);
+                resolve(n, builder);
             }
         }
     }
 
-    private void refresh(long now, DecisionBuilder draft) {
+    private void refresh(long now, DecisionBuilder builder) {
         for (NeighborhoodId id = refreshes.next(now); id != null; id = refreshes.next(now)) {
             Neighborhood n = neighborhoods.get(id);
             if (n != null && n.state == State.STALE && n.isHeld()) {
-                begin(n, draft);
+                begin(n, builder);
             } else {
                 refreshes.ended(id);
             }
@@ -367,32 +369,32 @@ final class FilterRegistry {
     }
 
     /** Resolves a neighborhood at once, because somebody waits for it. */
-    private void resolve(Neighborhood n, DecisionBuilder draft) {
-        refreshes.overtaken(n.id);
-        begin(n, draft);
+    private void resolve(Neighborhood n, DecisionBuilder builder) {
+        refreshes.remove(n.id);
+        begin(n, builder);
     }
 
-    private void begin(Neighborhood n, DecisionBuilder draft) {
+    private void begin(Neighborhood n, DecisionBuilder builder) {
         n.state = State.RESOLVING;
-        n.overtaken = 0;
+        n.restarts = 0;
         neighborhoods.wanted(n);
-        again(n, draft);
+        requestResolution(n, builder);
     }
 
-    private static void again(Neighborhood n, DecisionBuilder draft) {
+    private static void requestResolution(Neighborhood n, DecisionBuilder builder) {
         n.since.clear();
         UnknownReferences unknown = n.isHeld() ? UnknownReferences.LEAVE_OUT : UnknownReferences.REFUSE;
-        draft.resolutions.add(new Resolve(n.id, n.descriptor, unknown));
+        builder.resolutions.add(new Resolve(n.id, n.descriptor, unknown));
     }
 
-    private void accept(Neighborhood n, Request request, Outcome outcome, DecisionBuilder draft) {
+    private void accept(Neighborhood n, Request request, Outcome outcome, DecisionBuilder builder) {
         if (n.admits(request)) {
             neighborhoods.wanted(n);
         }
-        draft.accept(n, request, outcome);
+        builder.accept(n, request, outcome);
     }
 
-    private DecisionBuilder draft() {
+    private DecisionBuilder builder() {
         return new DecisionBuilder(() -> new EpochVersion(epoch, ++version));
     }
 }

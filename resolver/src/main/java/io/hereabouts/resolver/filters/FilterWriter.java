@@ -24,9 +24,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Carries out decisions: sends their records in order through one idempotent producer, and the replies and status updates of
- * a decision once Kafka has acknowledged all of its records. Thread-safe, but decisions reach Kafka in the order of the
- * calls.
+ * Carries out decisions: sends their records in order through one idempotent producer, and the replies and status
+ * updates of a decision once Kafka has acknowledged all of its records. Thread-safe, but decisions reach Kafka in the
+ * order of the calls.
  */
 public final class FilterWriter implements AutoCloseable {
 

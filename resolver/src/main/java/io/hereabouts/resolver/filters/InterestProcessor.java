@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds the {@link FilterRegistry} of one {@link OwnershipEpoch} and carries out its decisions one after the other, so that
- * they reach Kafka in the order in which they were made. It decides nothing once the epoch is fenced; a failed write fails the epoch.
+ * Feeds the {@link FilterRegistry} of one {@link OwnershipEpoch} and carries out its decisions one after the other, so
+ * that they reach Kafka in the order in which they were made. It decides nothing once the epoch is fenced; a failed
+ * write fails the epoch.
  *
  * <p>Thread-safe: requests come from the consumer's thread, resolutions from workers, late records of zombies from the
  * follower of {@code filters}.
@@ -55,7 +56,8 @@ public final class InterestProcessor implements FilterListener {
     }
 
     /**
-     * Reconciles {@code filters} with the interests that edges hold. To be called before anything else; {@link #check} follows.
+     * Reconciles {@code filters} with the interests that edges hold. To be called before anything else; {@link #check}
+     * follows.
      *
      * @param worldVersion that the world had a moment ago, 0 if it cannot be asked
      */
@@ -80,17 +82,17 @@ public final class InterestProcessor implements FilterListener {
     }
 
     /** The version of the world up to which changes have been applied. */
-    synchronized long seen() {
-        return registry.seen();
+    synchronized long appliedVersion() {
+        return registry.appliedVersion();
     }
 
-    /** The world has a new version, later than {@link #seen}. */
+    /** The world has a new version, later than {@link #appliedVersion}. */
     void changed(WorldChange change) {
         decide(() -> {
             long begin = System.nanoTime();
-            ChangeImpact reaction = registry.changed(change, now());
-            metrics.change(reaction, Duration.ofNanos(System.nanoTime() - begin));
-            return reaction.decision();
+            ChangeImpact impact = registry.changed(change, now());
+            metrics.change(impact, Duration.ofNanos(System.nanoTime() - begin));
+            return impact.decision();
         });
     }
 
@@ -133,23 +135,23 @@ public final class InterestProcessor implements FilterListener {
 
     @Override
     public void slicePut(
-            int partition, NeighborhoodId id, EpochVersion stamp, int count, int total, long worldVersion) {
-        observed(id, () -> registry.observed(partition, id, stamp));
+            int partition, NeighborhoodId id, EpochVersion epochVersion, int count, int total, long worldVersion) {
+        observed(id, () -> registry.observed(partition, id, epochVersion));
     }
 
     @Override
-    public void sliceGone(int partition, NeighborhoodId id, EpochVersion stamp) {
-        observed(id, () -> registry.observed(partition, id, stamp));
+    public void sliceDeleted(int partition, NeighborhoodId id, EpochVersion epochVersion) {
+        observed(id, () -> registry.observed(partition, id, epochVersion));
     }
 
     @Override
-    public void interestPut(int partition, Interest interest, EpochVersion stamp) {
-        observed(interest.neighborhood(), () -> registry.observed(partition, interest, stamp));
+    public void interestPut(int partition, Interest interest, EpochVersion epochVersion) {
+        observed(interest.neighborhood(), () -> registry.observed(partition, interest, epochVersion));
     }
 
     @Override
-    public void interestGone(int partition, Interest interest, EpochVersion stamp) {
-        observed(interest.neighborhood(), () -> registry.observed(partition, interest, stamp));
+    public void interestDeleted(int partition, Interest interest, EpochVersion epochVersion) {
+        observed(interest.neighborhood(), () -> registry.observed(partition, interest, epochVersion));
     }
 
     private void observed(NeighborhoodId id, Supplier<Decision> step) {

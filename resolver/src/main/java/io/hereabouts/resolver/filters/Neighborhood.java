@@ -37,14 +37,14 @@ final class Neighborhood {
 
     final NeighborhoodId id;
     State state = State.STALE;
-    /** Canonical; empty as long as nobody told it to this owner. */
+    /** Canonical; empty as long as this owner has not received it. */
     String descriptor = "";
 
     long worldVersion;
     int total;
     /** The {@link SpatialFilter#digest()} of what is in the slices; 0 if they have to be written again. */
     long digest;
-    /** True if it was taken over and nobody has looked yet whether its references are in the world. */
+    /** True if it was restored and nobody has looked yet whether its references are in the world. */
     boolean unchecked;
     /**
      * References that the world does not have. If there are any, only those who hold the neighborhood already may have
@@ -61,7 +61,7 @@ final class Neighborhood {
     /** Changes of the world since its resolution began. */
     final List<WorldChange> since = new ArrayList<>();
     /** How often the resolution that is going on was begun again because the world changed. */
-    int overtaken;
+    int restarts;
     /** Partitions that hold a slice, or may hold one. */
     BitSet slices = new BitSet();
     /** Partitions that hold each interest, or may hold it. */
@@ -77,14 +77,14 @@ final class Neighborhood {
      * Whether slices of this version may lack the change. A change of which nothing is known always counts, since it
      * may have led to another world with lower numbers.
      */
-    static boolean isNews(long worldVersion, WorldChange change) {
+    static boolean isNewer(long worldVersion, WorldChange change) {
         return change.isEverything() || change.version() > worldVersion;
     }
 
     /** True if the world has changed since the resolution began, so that this outcome may be out of date. */
-    boolean isOvertaken(SpatialFilter filter) {
+    boolean isOutdated(SpatialFilter filter) {
         return since.stream()
-                .anyMatch(change -> isNews(filter.worldVersion(), change)
+                .anyMatch(change -> isNewer(filter.worldVersion(), change)
                         && filter.footprint().isTouchedBy(change));
     }
 

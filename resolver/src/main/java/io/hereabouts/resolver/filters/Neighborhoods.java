@@ -32,21 +32,21 @@ final class Neighborhoods {
     }
 
     /**
-     * Takes over what is in {@code filters}. Returns the interests for which a former owner has left a late record in
+     * Restores what is in {@code filters}. Returns the interests for which a former owner has left a late record in
      * some partition.
      */
-    Set<Interest> takeOver(FilterInventory inventory) {
-        Set<Interest> unsure = new HashSet<>();
+    Set<Interest> restore(FilterInventory inventory) {
+        Set<Interest> unreliable = new HashSet<>();
         Map<NeighborhoodId, List<FilterInventory.SliceEntry>> entries = new HashMap<>();
-        inventory.forEachSlice((place, entry) -> {
-            known(place.what()).slices.set(place.partition());
-            entries.computeIfAbsent(place.what(), id -> new ArrayList<>()).add(entry);
+        inventory.forEachSlice((key, entry) -> {
+            known(key.id()).slices.set(key.partition());
+            entries.computeIfAbsent(key.id(), id -> new ArrayList<>()).add(entry);
         });
-        inventory.forEachInterest((place, entry) -> {
-            Neighborhood n = known(place.what().neighborhood());
-            n.interests.computeIfAbsent(place.what(), i -> new BitSet()).set(place.partition());
-            if (!entry.sure()) {
-                unsure.add(place.what());
+        inventory.forEachInterest((key, entry) -> {
+            Neighborhood n = known(key.id().neighborhood());
+            n.interests.computeIfAbsent(key.id(), i -> new BitSet()).set(key.partition());
+            if (!entry.reliable()) {
+                unreliable.add(key.id());
             }
         });
         entries.forEach((id, slices) -> {
@@ -58,13 +58,13 @@ final class Neighborhoods {
                 n.worldVersion = slices.get(0).worldVersion();
             }
         });
-        return unsure;
+        return unreliable;
     }
 
     /** True if these are all the slices of one resolution and nothing else. */
     private static boolean complete(List<FilterInventory.SliceEntry> slices) {
         FilterInventory.SliceEntry first = slices.get(0);
-        return slices.stream().allMatch(s -> s.sure() && s.stamp().equals(first.stamp()))
+        return slices.stream().allMatch(s -> s.reliable() && s.epochVersion().equals(first.epochVersion()))
                 && slices.stream().mapToLong(FilterInventory.SliceEntry::count).sum() == first.total();
     }
 

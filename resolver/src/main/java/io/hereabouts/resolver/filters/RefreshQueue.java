@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class RefreshQueue {
 
     private static final long RETRY_MILLIS = 5_000;
-    private static final int MOST_DOUBLINGS = 4;
+    private static final int MAX_DOUBLINGS = 4;
 
     private final int limit;
     private final Set<NeighborhoodId> queue = new LinkedHashSet<>();
@@ -30,7 +30,7 @@ final class RefreshQueue {
      */
     private final List<Map<NeighborhoodId, Long>> failed = Stream.generate(
                     () -> (Map<NeighborhoodId, Long>) new LinkedHashMap<NeighborhoodId, Long>())
-            .limit(MOST_DOUBLINGS + 1)
+            .limit(MAX_DOUBLINGS + 1)
             .toList();
 
     /** @param limit how many may be resolved at a time, at least 1 */
@@ -45,12 +45,12 @@ final class RefreshQueue {
 
     /** @param failures how often it has failed in a row, at least 1 */
     void addLater(NeighborhoodId id, long now, int failures) {
-        int doublings = Math.min(failures - 1, MOST_DOUBLINGS);
+        int doublings = Math.min(failures - 1, MAX_DOUBLINGS);
         failed.get(doublings).put(id, now + (RETRY_MILLIS << doublings));
     }
 
     /** The neighborhood is resolved out of turn, for somebody who waits for it. */
-    void overtaken(NeighborhoodId id) {
+    void remove(NeighborhoodId id) {
         queue.remove(id);
         failed.forEach(waiting -> waiting.remove(id));
     }

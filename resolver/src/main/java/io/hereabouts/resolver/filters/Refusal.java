@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * Why a request is refused.
  *
- * @param reasonCode Implementation specific error if the request is wrong and stays wrong; Quota exceeded if it may succeed later, or with less
+ * @param reasonCode Implementation specific error if the request is wrong and stays wrong; Quota exceeded if it may
+ *     succeed later, or with less
  * @param reason what is wrong and where, fit for a reason string
  */
 record Refusal(ReasonCode reasonCode, String reason) {

@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends edges the replies to their requests, and status updates. A send to a Kafka topic that does not exist blocks its
- * caller, and an edge may have been removed. So replies have a thread and a producer of their own, and go only to topics
- * that existed within the last seconds. A reply that cannot be sent is counted and dropped: a live edge retries its request.
+ * caller, and an edge may have been removed. So replies have a thread and a producer of their own, and go only to
+ * topics that existed within the last seconds. A reply that cannot be sent is counted and dropped: a live edge retries
+ * its request.
  *
  * <p>{@link #send} is thread-safe and does not block.
  */

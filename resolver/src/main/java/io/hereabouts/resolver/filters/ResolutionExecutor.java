@@ -21,7 +21,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Resolves descriptors against the world on a pool of threads. Every outcome, failures included, becomes a filter or a refusal. Thread-safe. */
+/**
+ * Resolves descriptors against the world on a pool of threads. Every outcome, failures included, becomes a filter or a
+ * refusal. Thread-safe.
+ */
 public final class ResolutionExecutor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResolutionExecutor.class);

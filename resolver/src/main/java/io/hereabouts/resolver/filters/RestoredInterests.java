@@ -10,8 +10,9 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * The interests that edges hold, as restored from the whole of {@code interests}. The records from the committed offset to
- * the end are then processed again; a leave among them must not remove an interest that a later record has put back. For one thread.
+ * The interests that edges hold, as restored from the whole of {@code interests}. The records from the committed offset
+ * to the end are then processed again; a leave among them must not remove an interest that a later record has put back.
+ * For one thread.
  */
 final class RestoredInterests {
 

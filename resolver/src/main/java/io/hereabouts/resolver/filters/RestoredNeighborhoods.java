@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Finds out what {@code filters} does not say about the neighborhoods that were taken over: which of their references
- * the world no longer has, and whether their edges were told how they are. A former owner may have been killed before
- * it told them.
+ * Finds out what {@code filters} does not say about the neighborhoods that were restored: which of their references the
+ * world no longer has, and whether their edges were notified of how they are. A former owner may have been killed
+ * before it notified them.
  *
  * <p>The world is asked once about all references. Until it has answered, a new request for a neighborhood with
- * references has it resolved again. When all changes up to that answer are known, edges are told how each neighborhood
- * is that these changes do not touch; it does no harm if they knew. That is one record for each pair of a neighborhood
- * and an edge, once in an ownership. For one thread.
+ * references has it resolved again. When all changes up to that answer are known, edges are notified of how each
+ * neighborhood is that these changes do not touch; it does no harm if they knew. That is one record for each pair of a
+ * neighborhood and an edge, once in an ownership. For one thread.
  */
 final class RestoredNeighborhoods {
 
@@ -25,25 +25,25 @@ final class RestoredNeighborhoods {
     private final Function<String, Footprint> unresolved;
 
     /** Interests with a late record of a former owner in some partition. */
-    private final Set<Interest> unsure;
+    private final Set<Interest> unreliable;
 
-    /** The version of the world from which on edges are told; the largest number if they are not to be told. */
-    private long tellFrom = Long.MAX_VALUE;
+    /** The version of the world from which on edges are notified; the largest number if they are not to be notified. */
+    private long notifyFrom = Long.MAX_VALUE;
 
     RestoredNeighborhoods(
             FilterInventory inventory, Neighborhoods neighborhoods, Function<String, Footprint> unresolved) {
         this.neighborhoods = neighborhoods;
         this.unresolved = unresolved;
-        this.unsure = neighborhoods.takeOver(inventory);
+        this.unreliable = neighborhoods.restore(inventory);
     }
 
     /** True if this interest, which an edge holds, is in {@code filters} as it should be. */
-    boolean isThere(Interest interest) {
+    boolean isInSync(Interest interest) {
         Neighborhood n = neighborhoods.get(interest.neighborhood());
         return n != null
                 && n.state == State.ACTIVE
                 && n.slices.equals(n.interests.get(interest))
-                && !unsure.contains(interest);
+                && !unreliable.contains(interest);
     }
 
     /** What a neighborhood depends on; everything of its categories if only a former owner has resolved it. */
@@ -54,7 +54,7 @@ final class RestoredNeighborhoods {
     }
 
     /** True if a new request may have to be refused: it is not known yet whether the world has all references. */
-    boolean isDoubtful(Neighborhood n) {
+    boolean hasUncheckedReferences(Neighborhood n) {
         return n.unchecked && !footprint(n).named().isEmpty();
     }
 
@@ -80,16 +80,16 @@ final class RestoredNeighborhoods {
                         .toList();
             }
         }
-        tellFrom = missing.worldVersion();
+        notifyFrom = missing.worldVersion();
     }
 
-    /** Tells edges, once, how the neighborhoods are whose slices may be relied on. */
-    void tell(long seen, DecisionBuilder draft) {
-        if (seen >= tellFrom) {
-            tellFrom = Long.MAX_VALUE;
+    /** Sends, once, the status of the neighborhoods whose slices may be relied on. */
+    void notifyEdges(long appliedVersion, DecisionBuilder builder) {
+        if (appliedVersion >= notifyFrom) {
+            notifyFrom = Long.MAX_VALUE;
             for (Neighborhood n : neighborhoods.all()) {
                 if (n.state == State.ACTIVE && !n.id.isEverywhere()) {
-                    draft.tell(n);
+                    builder.notifyEdges(n);
                 }
             }
         }

@@ -44,7 +44,7 @@ final class WorldChangeFollower {
                 if (!processor.isChecked()) {
                     processor.check(world.missing(processor.references()));
                 }
-                changes = world.awaitChanges(processor.seen(), POLL);
+                changes = world.awaitChanges(processor.appliedVersion(), POLL);
                 unavailable = false;
             } catch (WorldUnavailableException e) {
                 if (!unavailable && epoch.isOpen()) {

@@ -10,10 +10,11 @@ sealed interface Write {
     int partition();
 
     /** Its place in the order of all writes under its key. */
-    EpochVersion stamp();
+    EpochVersion epochVersion();
 
     /** Puts or replaces a neighborhood's slice. */
-    record PutSlice(NeighborhoodId neighborhood, EpochVersion stamp, SpatialFilter filter, SpatialFilter.Slice slice)
+    record PutSlice(
+            NeighborhoodId neighborhood, EpochVersion epochVersion, SpatialFilter filter, SpatialFilter.Slice slice)
             implements Write {
         @Override
         public int partition() {
@@ -22,15 +23,15 @@ sealed interface Write {
     }
 
     /** Removes a neighborhood's slice. */
-    record DropSlice(int partition, NeighborhoodId neighborhood, EpochVersion stamp) implements Write {}
+    record DropSlice(int partition, NeighborhoodId neighborhood, EpochVersion epochVersion) implements Write {}
 
     /**
      * Puts or repeats an interest.
      *
      * @param requestId of the request that caused it, 0 if none did
      */
-    record PutInterest(int partition, Interest interest, EpochVersion stamp, long requestId) implements Write {}
+    record PutInterest(int partition, Interest interest, EpochVersion epochVersion, long requestId) implements Write {}
 
     /** Removes an interest. */
-    record DropInterest(int partition, Interest interest, EpochVersion stamp) implements Write {}
+    record DropInterest(int partition, Interest interest, EpochVersion epochVersion) implements Write {}
 }

@@ -9,7 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 
-/** The bytes of a file, unzipped if they are gzip; tells how many were taken from the disk. */
+/** The bytes of a file, unzipped if they are gzip; reports how many were read from the disk. */
 final class CountedFile {
 
     private final ReadProgress progress;

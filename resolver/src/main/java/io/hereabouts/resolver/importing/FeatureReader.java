@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
 
 /**
- * Reads a file feature by feature and keeps none of them. Only their ids are noted, if these can repeat. For one
+ * Reads a file feature by feature and keeps none of them. Only their ids are noted, if there can be duplicates. For one
  * thread.
  */
 public final class FeatureReader implements Closeable {
@@ -81,10 +81,10 @@ public final class FeatureReader implements Closeable {
                 new EntityProperties(rules.ids().others(raw.properties())));
         boolean duplicate = !idsAreUnique && !seen.add(id);
         if (duplicate && rules.duplicateIds() == DuplicateIds.FIRST_WINS) {
-            return new Feature.Skipped(raw.position(), id, "id was there before");
+            return new Feature.Skipped(raw.position(), id, "duplicate id");
         }
         if (duplicate && rules.duplicateIds() == DuplicateIds.REFUSE) {
-            return bad(raw, id, "id was there before");
+            return bad(raw, id, "duplicate id");
         }
         return new Feature.Entity(
                 raw.position(), entity, repaired == null ? admitted.repaired() : repaired.reason(), duplicate);

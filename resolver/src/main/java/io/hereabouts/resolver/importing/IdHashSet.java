@@ -6,14 +6,14 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Knows which ids were there before, in 16 to 32 bytes for each, however long it is. Only 64 bits of its SHA-256 are
+ * A set of ids, to find duplicates, in 16 to 32 bytes for each, however long it is. Only 64 bits of its SHA-256 are
  * kept, so among ten million ids two are taken for the same with a probability of 3·10⁻⁶. For one thread.
  */
 final class IdHashSet {
 
     private final MessageDigest sha256;
     /** Open addressing, at most half full; 0 is an empty place. */
-    private long[] places = new long[1024];
+    private long[] slots = new long[1024];
 
     private int size;
 
@@ -28,19 +28,19 @@ final class IdHashSet {
     /** False if the id was there before. */
     boolean add(String id) {
         long hash = hash(id);
-        int at = placeOf(hash);
-        if (places[at] != 0) {
+        int at = slotOf(hash);
+        if (slots[at] != 0) {
             return false;
         }
-        places[at] = hash;
-        if (++size > places.length / 2) {
+        slots[at] = hash;
+        if (++size > slots.length / 2) {
             grow();
         }
         return true;
     }
 
     boolean contains(String id) {
-        return places[placeOf(hash(id))] != 0;
+        return slots[slotOf(hash(id))] != 0;
     }
 
     private long hash(String id) {
@@ -50,21 +50,21 @@ final class IdHashSet {
     }
 
     /** Where it is, or the empty place where it would be. */
-    private int placeOf(long hash) {
-        int mask = places.length - 1;
+    private int slotOf(long hash) {
+        int mask = slots.length - 1;
         int at = (int) hash & mask;
-        while (places[at] != 0 && places[at] != hash) {
+        while (slots[at] != 0 && slots[at] != hash) {
             at = (at + 1) & mask;
         }
         return at;
     }
 
     private void grow() {
-        long[] before = places;
-        places = new long[2 * before.length];
+        long[] before = slots;
+        slots = new long[2 * before.length];
         for (long hash : before) {
             if (hash != 0) {
-                places[placeOf(hash)] = hash;
+                slots[slotOf(hash)] = hash;
             }
         }
     }

@@ -6,7 +6,7 @@ package io.hereabouts.resolver.importing;
  * @param ids where an entity's id comes from
  * @param categories where its categories come from
  * @param duplicateIds what a second feature with the same id means
- * @param repair whether invalid geometries are mended, as far as possible, and not refused
+ * @param repair whether invalid geometries are repaired, as far as possible, and not refused
  */
 public record ImportRules(IdRule ids, CategoryRule categories, DuplicateIds duplicateIds, boolean repair) {
 

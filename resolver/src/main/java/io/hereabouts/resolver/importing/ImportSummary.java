@@ -10,7 +10,7 @@ import java.util.TreeMap;
  *
  * @param entities read; one that is there twice counts twice
  * @param duplicates entities whose id an earlier one of their file had, which they replace
- * @param repaired entities whose geometry was mended
+ * @param repaired entities whose geometry was repaired
  * @param bad features that were wrong
  * @param incomplete how many of the bad ones refer to something that is not in the file
  * @param skipped features that the rules leave out

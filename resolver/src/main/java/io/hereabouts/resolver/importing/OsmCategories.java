@@ -48,7 +48,7 @@ public final class OsmCategories implements CategoryRule {
             .build();
     private static final Pattern VARIABLE = Pattern.compile("[^|]+(\\|[^|]*)?");
     private static final OsmCategories STANDARD = parse(standardText());
-    private static final int LONGEST_VALUE = 64;
+    private static final int MAX_VALUE_LENGTH = 64;
 
     private final Map<String, List<Rule>> byKey = new HashMap<>();
 
@@ -140,7 +140,7 @@ public final class OsmCategories implements CategoryRule {
         }
         StringBuilder level = new StringBuilder(first.length());
         first.codePoints()
-                .limit(LONGEST_VALUE)
+                .limit(MAX_VALUE_LENGTH)
                 .map(c -> Character.isLetterOrDigit(c) || c == '_' || c == '-' || c == ':' ? c : '_')
                 .forEach(level::appendCodePoint);
         return level.toString();

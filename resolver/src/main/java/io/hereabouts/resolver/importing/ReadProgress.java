@@ -1,10 +1,10 @@
 package io.hereabouts.resolver.importing;
 
-/** Told how far the reading of a file has come, on the thread that reads. */
+/** Notified of how far the reading of a file has come, on the thread that reads. */
 @FunctionalInterface
 public interface ReadProgress {
 
-    /** Tells nobody. */
+    /** Notifies nobody. */
     ReadProgress NONE = (bytes, of) -> {};
 
     /**

@@ -22,7 +22,7 @@ import org.locationtech.jts.io.WKBWriter;
 record ValidatedGeometry(Geometry geometry, @Nullable String repaired) {
 
     /**
-     * @param repair mend what {@link GeometryFixer} can mend
+     * @param repair repair what {@link GeometryFixer} can repair
      * @throws IllegalArgumentException saying what is wrong
      */
     static ValidatedGeometry of(Geometry raw, boolean repair) {
@@ -37,17 +37,17 @@ record ValidatedGeometry(Geometry geometry, @Nullable String repaired) {
 
     private static ValidatedGeometry cut(Geometry flat, boolean repair) {
         if (!Antimeridian.isUncut(flat)) {
-            return admitted(flat, null, repair);
+            return validated(flat, null, repair);
         }
         Geometry unrolled = Antimeridian.unrolled(flat);
         String problem = GeometryRules.invalidity(unrolled).orElse(null);
         if (problem != null && !repair) {
             throw new IllegalArgumentException(problem);
         }
-        return admitted(Antimeridian.cut(problem == null ? unrolled : fixed(unrolled, problem)), problem, repair);
+        return validated(Antimeridian.cut(problem == null ? unrolled : fixed(unrolled, problem)), problem, repair);
     }
 
-    private static ValidatedGeometry admitted(Geometry geometry, @Nullable String repaired, boolean repair) {
+    private static ValidatedGeometry validated(Geometry geometry, @Nullable String repaired, boolean repair) {
         Optional<String> problem = GeometryRules.problem(geometry);
         if (problem.isEmpty()) {
             return new ValidatedGeometry(geometry, repaired);

@@ -19,7 +19,7 @@ public interface WorldFile {
      */
     FeatureReader open(ReadProgress progress) throws IOException;
 
-    /** The same without telling anybody how far it has come. */
+    /** The same without a progress listener. */
     default FeatureReader open() throws IOException {
         return open(ReadProgress.NONE);
     }

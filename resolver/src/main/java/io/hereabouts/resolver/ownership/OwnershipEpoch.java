@@ -44,7 +44,8 @@ public final class OwnershipEpoch {
     }
 
     /**
-     * Chooses the next epoch and seeks the consumer to the committed offsets. Nothing may be written before {@link #claim}.
+     * Chooses the next epoch and seeks the consumer to the committed offsets. Nothing may be written before
+     * {@link #claim}.
      *
      * @param committed the group's offsets of the assigned partitions
      * @param highestWritten the highest epoch in {@code filters}

@@ -6,7 +6,8 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The partitions of {@code interests} that the group has assigned to this resolver, and so its neighborhoods. Immutable.
+ * The partitions of {@code interests} that the group has assigned to this resolver, and so its neighborhoods.
+ * Immutable.
  *
  * @param topic the name of {@code interests}
  * @param count of all partitions of that topic

@@ -22,7 +22,7 @@ final class GeodesicPoint {
     private static final double FOOT_TOLERANCE = 1e-5;
 
     private static final int MASK = GeodesicMask.DISTANCE | GeodesicMask.AZIMUTH;
-    private static final int MOST_STEPS = 60;
+    private static final int MAX_STEPS = 60;
 
     private final double lon;
     private final double lat;
@@ -59,7 +59,7 @@ final class GeodesicPoint {
         }
         double low = 0;
         double high = 1;
-        for (int step = 0; step < MOST_STEPS; step++) {
+        for (int step = 0; step < MAX_STEPS; step++) {
             double t = low + (high - low) * foot(lowSlope, highSlope, step);
             lookAt(t, lon1, lat1, lon2, lat2);
             if (distance <= metres) {

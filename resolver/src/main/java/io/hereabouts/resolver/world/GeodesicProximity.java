@@ -29,9 +29,9 @@ final class GeodesicProximity {
 
     private static final int FEW = 16;
     private static final double NEAR_POLE = 85;
-    private static final double MOST_RISE = 0.05;
+    private static final double MAX_RISE = 0.05;
     /** In metres. The equator never rises, but along enough of it the distance of a point rises before it falls. */
-    private static final double LONGEST_FLAT = 1_000_000;
+    private static final double MAX_FLAT_LENGTH = 1_000_000;
 
     private final Envelope box;
     private final List<Segment> edges;
@@ -96,8 +96,8 @@ final class GeodesicProximity {
 
     private static boolean isFlat(Segment edge, double metres) {
         double allowed = (0.001 + 1e-6 * metres) / 4;
-        return edge.rise() <= (edge.mostNorthOrSouth() > NEAR_POLE ? allowed : Math.max(MOST_RISE, allowed))
-                && edge.length() <= LONGEST_FLAT;
+        return edge.rise() <= (edge.mostNorthOrSouth() > NEAR_POLE ? allowed : Math.max(MAX_RISE, allowed))
+                && edge.length() <= MAX_FLAT_LENGTH;
     }
 
     /**

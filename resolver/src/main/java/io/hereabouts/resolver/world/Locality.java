@@ -21,7 +21,7 @@ public record Locality(boolean bounded, double metres, boolean elsewhere) {
     /**
      * A distance of 0 reaches from one side of the antimeridian to the other, which 0 metres around a box would not.
      */
-    private static final double LEAST_DISTANCE = 0.001;
+    private static final double MIN_DISTANCE = 0.001;
 
     /** The locality of a condition. */
     public static Locality of(Condition condition) {
@@ -56,7 +56,7 @@ public record Locality(boolean bounded, double metres, boolean elsewhere) {
                 return new Ranges(NOWHERE, 0);
             }
             if (related.relation() == Relation.DWITHIN) {
-                return new Ranges(Math.max(related.distance(), LEAST_DISTANCE), NOWHERE);
+                return new Ranges(Math.max(related.distance(), MIN_DISTANCE), NOWHERE);
             }
             if (related.pattern() != null) {
                 return ofPattern(related.pattern());

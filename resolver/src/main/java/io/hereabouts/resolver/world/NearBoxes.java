@@ -17,7 +17,7 @@ import org.locationtech.jts.index.hprtree.HilbertEncoder;
 final class NearBoxes {
 
     private static final double EQUATORIAL_RADIUS = 6_378_137.0;
-    private static final double LEAST_MERIDIONAL_RADIUS = 6_335_439.0;
+    private static final double MIN_MERIDIONAL_RADIUS = 6_335_439.0;
     /** Beyond this latitude a path can go round the pole. */
     private static final double NEAR_POLE = 89.9;
     /** Far above the rounding of coordinates, far below a millimetre. */
@@ -32,7 +32,7 @@ final class NearBoxes {
         if (metres == 0) {
             return List.of(box);
         }
-        double up = Math.toDegrees(metres / LEAST_MERIDIONAL_RADIUS) + SLACK;
+        double up = Math.toDegrees(metres / MIN_MERIDIONAL_RADIUS) + SLACK;
         double south = Math.max(-90, box.getMinY() - up);
         double north = Math.min(90, box.getMaxY() + up);
         double farthest = Math.max(Math.abs(south), Math.abs(north));
@@ -55,7 +55,10 @@ final class NearBoxes {
         return List.of(new Envelope(west, east, south, north));
     }
 
-    /** Fewer boxes that cover these, with at most twice the sum of their areas: so that an index is not asked for a place many times. */
+    /**
+     * Fewer boxes that cover these, with at most twice the sum of their areas: so that an index is not asked for a
+     * place many times.
+     */
     static List<Envelope> merged(List<Envelope> boxes) {
         if (boxes.size() <= 1) {
             return boxes;

@@ -22,7 +22,7 @@ final class PreparedReference {
 
     private final Geometry geometry;
     private @Nullable RelateNG topology;
-    private @Nullable BoundaryIndex outline;
+    private @Nullable BoundaryIndex boundary;
     private @Nullable GeodesicProximity proximity;
 
     PreparedReference(Geometry geometry) {
@@ -76,7 +76,7 @@ final class PreparedReference {
 
     private boolean isRelated(Geometry candidate, Relation relation) {
         if (geometry instanceof Polygonal) {
-            int location = outline().locate(candidate);
+            int location = boundary().locate(candidate);
             if (location == Location.INTERIOR) {
                 return HOLD_INSIDE.contains(relation);
             }
@@ -114,11 +114,11 @@ final class PreparedReference {
         return out.toString();
     }
 
-    private BoundaryIndex outline() {
-        if (outline == null) {
-            outline = new BoundaryIndex(geometry);
+    private BoundaryIndex boundary() {
+        if (boundary == null) {
+            boundary = new BoundaryIndex(geometry);
         }
-        return outline;
+        return boundary;
     }
 
     private RelateNG topology() {

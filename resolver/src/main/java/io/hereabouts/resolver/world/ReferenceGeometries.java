@@ -13,7 +13,7 @@ import org.locationtech.jts.geom.Geometry;
 final class ReferenceGeometries {
 
     /** About 250 MB, before they are indexed. */
-    private static final int MOST_VERTICES = 5_000_000;
+    private static final int MAX_VERTICES = 5_000_000;
 
     /** An entity takes as much heap as this many vertices, besides its own. */
     private static final int ENTITY_AS_VERTICES = 10;
@@ -25,7 +25,7 @@ final class ReferenceGeometries {
     void add(int stage, EntityId id, Geometry geometry) throws UnresolvableException {
         if (geometries.putIfAbsent(id, geometry) == null) {
             vertices += ENTITY_AS_VERTICES + geometry.getNumPoints();
-            if (vertices > MOST_VERTICES) {
+            if (vertices > MAX_VERTICES) {
                 throw UnresolvableException.tooManyReferences(stage, geometries.size());
             }
         }

@@ -8,8 +8,8 @@ import java.util.List;
  * What a neighborhood descriptor means in one version of the world. Immutable.
  *
  * @param worldVersion the version that all of it is from
- * @param stages the entities of each stage, by stage index; each list sorted and without repeats
- * @param selected the neighborhood: the union of the stages that the descriptor selects, sorted and without repeats
+ * @param stages the entities of each stage, by stage index; each list sorted and without duplicates
+ * @param selected the neighborhood: the union of the stages that the descriptor selects, sorted and without duplicates
  * @param unknown references that the world does not have and that were left out, sorted
  * @param footprint what of the world it depended on
  */

@@ -17,7 +17,7 @@ import org.locationtech.jts.geom.Polygon;
  */
 record Segment(double lon1, double lat1, double lon2, double lat2, boolean last) {
 
-    private static final double GREATEST_MERIDIONAL_RADIUS = 6_399_594.0;
+    private static final double MAX_MERIDIONAL_RADIUS = 6_399_594.0;
 
     /** All edges of the geometry. */
     static List<Segment> of(Geometry geometry) {
@@ -67,7 +67,7 @@ record Segment(double lon1, double lat1, double lon2, double lat2, boolean last)
     double length() {
         double least = lat1 * lat2 <= 0 ? 0 : Math.min(Math.abs(lat1), Math.abs(lat2));
         double east = Math.toRadians(lon2 - lon1) * Math.cos(Math.toRadians(least));
-        return GREATEST_MERIDIONAL_RADIUS * Math.hypot(east, Math.toRadians(lat2 - lat1));
+        return MAX_MERIDIONAL_RADIUS * Math.hypot(east, Math.toRadians(lat2 - lat1));
     }
 
     /**

@@ -54,7 +54,7 @@ final class StageSearch {
         }
     }
 
-    /** The ids of the stage's entities, sorted and without repeats. Each goes to the sink as well, at least once. */
+    /** The ids of the stage's entities, sorted and without duplicates. Each goes to the sink as well, at least once. */
     <X extends Exception> List<EntityId> find(WorldView<X> world, WorldView.Sink each) throws X, UnresolvableException {
         List<EntityId> found = new ArrayList<>();
         WorldView.Sink decide = (id, geometry) -> {
@@ -68,7 +68,7 @@ final class StageSearch {
         } else {
             propose(world, decide);
         }
-        return sortedWithoutRepeats(found);
+        return sortedDistinct(found);
     }
 
     /** The same ids, without a look at the geometries of entities that are far from every reference. */
@@ -88,7 +88,7 @@ final class StageSearch {
                 found.add(id);
             }
         });
-        return sortedWithoutRepeats(found);
+        return sortedDistinct(found);
     }
 
     /** A large candidate comes with each box that it meets; to decide it each time would be quadratic. */
@@ -131,7 +131,9 @@ final class StageSearch {
         return outcome(decided);
     }
 
-    /** One reference for which it holds puts a candidate into ANY and out of NONE; one for which it fails, out of ALL. */
+    /**
+     * One reference for which it holds puts a candidate into ANY and out of NONE; one for which it fails, out of ALL.
+     */
     private boolean outcome(boolean decidedByOne) {
         return decidedByOne == (match == Quantifier.ANY);
     }
@@ -153,7 +155,7 @@ final class StageSearch {
                 : near.stream().distinct().toList();
     }
 
-    private static List<EntityId> sortedWithoutRepeats(List<EntityId> ids) {
+    private static List<EntityId> sortedDistinct(List<EntityId> ids) {
         ids.sort(null);
         int distinct = 0;
         for (EntityId id : ids) {

@@ -7,7 +7,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.exporting.SceneLayer.Kind;
-import io.hereabouts.resolver.exporting.SceneLayer.Thing;
+import io.hereabouts.resolver.exporting.SceneLayer.Symbol;
 import io.hereabouts.resolver.importing.ReadFile;
 import io.hereabouts.resolver.importing.WorldFile;
 import io.hereabouts.resolver.importing.manifest.WorldManifest;
@@ -77,26 +77,26 @@ final class DocumentedNeighborhoodsTest {
         List<SceneLayer> layers = new ArrayList<>();
         for (int i = 0; i < categories.size(); i++) {
             Category category = Category.of(categories.get(i));
-            List<Thing> things = new ArrayList<>();
+            List<Symbol> symbols = new ArrayList<>();
             TOWN.scan(entity -> {
                 if (entity.isA(category)) {
-                    things.add(new Thing(entity.id().value(), entity.id().value(), entity.geometry()));
+                    symbols.add(new Symbol(entity.id().value(), entity.id().value(), entity.geometry()));
                 }
             });
-            things.sort(Comparator.comparing(Thing::label));
+            symbols.sort(Comparator.comparing(Symbol::label));
             Kind kind =
                     switch (category.path()) {
                         case "quarter" -> Kind.CANDIDATES;
                         case "stop" -> Kind.REFERENCES;
                         default -> Kind.SELECTED_STAGE;
                     };
-            layers.add(new SceneLayer(kind, i, category.path(), things));
+            layers.add(new SceneLayer(kind, i, category.path(), symbols));
         }
-        assertThat(layers.stream().mapToInt(layer -> layer.things().size()).sum())
+        assertThat(layers.stream().mapToInt(layer -> layer.symbols().size()).sum())
                 .isEqualTo(21);
         MapBox box = MapBox.around(layers.stream()
-                .flatMap(layer -> layer.things().stream())
-                .map(Thing::geometry)
+                .flatMap(layer -> layer.symbols().stream())
+                .map(Symbol::geometry)
                 .toList());
         DocumentedPictures.shouldBe(MapDrawing.withLegend(new NeighborhoodScene(box, layers), 560), "town");
     }

@@ -8,7 +8,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.Relation;
 import io.hereabouts.resolver.exporting.SceneLayer.Kind;
-import io.hereabouts.resolver.exporting.SceneLayer.Thing;
+import io.hereabouts.resolver.exporting.SceneLayer.Symbol;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.memory.InMemoryWorld;
@@ -129,7 +129,7 @@ final class DocumentedRelationsTest {
     }
 
     private static SceneLayer layer(Kind kind, String name, Geometry geometry) {
-        return new SceneLayer(kind, 0, name, List.of(new Thing(name, name, geometry)));
+        return new SceneLayer(kind, 0, name, List.of(new Symbol(name, name, geometry)));
     }
 
     private static Geometry geometry(String wkt) throws Exception {

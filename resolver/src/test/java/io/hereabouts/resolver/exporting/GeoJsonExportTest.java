@@ -40,14 +40,14 @@ final class GeoJsonExportTest {
             entity("f", "MULTIPOLYGON (((0 0, 1 0, 1 1, 0 0)), ((2 2, 3 2, 3 3, 2 2)))", "k"));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @EnumSource(GeoJsonExport.Form.class)
     void shouldBeImportedAsItWas(GeoJsonExport.Form form) throws Exception {
         String text = export(form, ENTITIES);
         assertThat(text.lines().filter(line -> line.contains("\"Feature\""))).hasSize(ENTITIES.size());
-        Path file = Files.writeString(folder.resolve("world.geojson"), text);
+        Path file = Files.writeString(directory.resolve("world.geojson"), text);
         ReadFile again = ReadFile.of(FileFormats.of(file, null, AGAIN));
         assertThat(again.bad()).isEmpty();
         assertThat(again.ids()).hasSameSizeAs(ENTITIES);

@@ -36,14 +36,14 @@ class FilterRegistryChangesTest {
         registry.join(request(OTHER, 2), "b");
         registry.resolved(OTHER, filter(1, "other", 2), 0);
 
-        ChangeImpact reaction = registry.changed(change(2, "here"), 0);
+        ChangeImpact impact = registry.changed(change(2, "here"), 0);
 
-        assertThat(reaction.lookedAt()).isEqualTo(2);
-        assertThat(reaction.affected()).isEqualTo(1);
-        assertThat(reaction.decision().resolutions())
+        assertThat(impact.examined()).isEqualTo(2);
+        assertThat(impact.affected()).isEqualTo(1);
+        assertThat(impact.decision().resolutions())
                 .extracting(Decision.Resolve::neighborhood)
                 .containsExactly(ID);
-        assertThat(registry.seen()).isEqualTo(2);
+        assertThat(registry.appliedVersion()).isEqualTo(2);
     }
 
     @Test
@@ -70,9 +70,9 @@ class FilterRegistryChangesTest {
                 .containsExactly(0);
     }
 
-    /** A removal wins over a write of the same stamp. */
+    /** A removal wins over a write of the same epoch version. */
     @Test
-    void shouldWriteANewerStampForAnEdgeThatLeftAndCameBackMeanwhile() {
+    void shouldWriteANewerEpochVersionForAnEdgeThatLeftAndCameBackMeanwhile() {
         touch();
         registry.leave(interest(ID), new InputOffset(0, 7), 0);
         registry.join(request(ID, 8), "a");
@@ -83,7 +83,7 @@ class FilterRegistryChangesTest {
         assertThat(writes.subList(0, 2)).allMatch(Write.DropInterest.class::isInstance);
         assertThat(writes.subList(2, 4))
                 .allMatch(Write.PutInterest.class::isInstance)
-                .allMatch(put -> put.stamp().compareTo(writes.get(1).stamp()) > 0);
+                .allMatch(put -> put.epochVersion().compareTo(writes.get(1).epochVersion()) > 0);
     }
 
     @Test
@@ -151,7 +151,7 @@ class FilterRegistryChangesTest {
     }
 
     @Test
-    void shouldTellEachEdgeOnceWhatBecameOfItsNeighborhood() {
+    void shouldNotifyEachEdgeOnceWhatBecameOfItsNeighborhood() {
         registry.join(request(ID, 1), "a");
         Interest second = new Interest(ID, TopicFilter.parse("noise/#"), EdgeId.of("e"));
         Interest elsewhere = new Interest(ID, TopicFilter.parse("air/#"), EdgeId.of("f"));
@@ -168,7 +168,7 @@ class FilterRegistryChangesTest {
     }
 
     @Test
-    void shouldTellOnceThatANeighborhoodCannotBeResolvedAgainAndWhenItCould() {
+    void shouldNotifyOnceThatANeighborhoodCannotBeResolvedAgainAndWhenItCould() {
         touch();
 
         assertThat(registry.refused(ID, new Refusal(ReasonCode.QUOTA_EXCEEDED, "too many"), 1_000)
@@ -201,7 +201,7 @@ class FilterRegistryChangesTest {
     }
 
     @Test
-    void shouldRefuseWhoComesWhenAReferenceIsGoneAndKeepWhoIsThere() {
+    void shouldRefuseWhoComesWhenAReferenceIsDeletedAndKeepWhoIsThere() {
         touch();
         Interest late = new Interest(ID, TopicFilter.parse("air/#"), EdgeId.of("late"));
         registry.join(new Request(late, 2, new InputOffset(0, 2)), "a");
@@ -226,10 +226,10 @@ class FilterRegistryChangesTest {
         registry.join(request(ID, 1), "a");
         registry.resolved(ID, filter(9, "here", 0), 0);
 
-        ChangeImpact reaction = registry.changed(WorldChange.everything(3), 0);
+        ChangeImpact impact = registry.changed(WorldChange.everything(3), 0);
 
-        assertThat(reaction.decision().resolutions()).hasSize(1);
-        assertThat(registry.seen()).isEqualTo(3);
+        assertThat(impact.decision().resolutions()).hasSize(1);
+        assertThat(registry.appliedVersion()).isEqualTo(3);
         registry.resolved(ID, filter(3, "here", 0), 0);
         assertThat(registry.changed(change(4, "here"), 0).affected()).isEqualTo(1);
     }

@@ -34,7 +34,7 @@ class FilterRegistryRestoreTest {
         FilterRegistry next = successor();
 
         assertThat(next.reconcile(Map.of(interest(ID), "a"), 0, 0).isEmpty()).isTrue();
-        assertThat(next.seen()).isEqualTo(7);
+        assertThat(next.appliedVersion()).isEqualTo(7);
         assertThat(next.join(request(ID, 1), "a").replies())
                 .extracting(Reply::outcome)
                 .containsExactly(Outcome.KNOWN);
@@ -46,7 +46,7 @@ class FilterRegistryRestoreTest {
 
         assertThat(next.reconcile(Map.of(interest(ID), "a"), 6, 0).resolutions())
                 .hasSize(1);
-        assertThat(next.seen()).isEqualTo(6);
+        assertThat(next.appliedVersion()).isEqualTo(6);
     }
 
     @Test
@@ -54,13 +54,13 @@ class FilterRegistryRestoreTest {
         FilterRegistry next = successor();
 
         assertThat(next.reconcile(Map.of(interest(ID), "a"), 9, 0).isEmpty()).isTrue();
-        assertThat(next.seen()).isEqualTo(7);
+        assertThat(next.appliedVersion()).isEqualTo(7);
         assertThat(next.changed(change(8, "anywhere"), 0).affected()).isZero();
         assertThat(next.changed(change(9, "here"), 0).affected()).isEqualTo(1);
     }
 
     @Test
-    void shouldRefuseWhoComesAfterATakeOverWhenAReferenceIsGoneAndTellWhoIsThere() {
+    void shouldRefuseWhoComesAfterARestoreWhenAReferenceIsDeletedAndNotifyWhoIsThere() {
         FilterRegistry next = successorWithReference();
 
         assertThat(next.references()).containsExactly(GONE);
@@ -80,7 +80,7 @@ class FilterRegistryRestoreTest {
     }
 
     @Test
-    void shouldAdmitWhoComesAfterATakeOverWhenNoReferenceIsGone() {
+    void shouldAdmitWhoComesAfterARestoreWhenNoReferenceIsDeleted() {
         FilterRegistry next = successorWithReference();
         next.checked(new MissingEntities(7, Set.of()));
 
@@ -110,7 +110,7 @@ class FilterRegistryRestoreTest {
     }
 
     @Test
-    void shouldTellHowANeighborhoodIsWhenTheChangesUpToTheCheckAreKnown() {
+    void shouldNotifyHowANeighborhoodIsWhenTheChangesUpToTheCheckAreKnown() {
         FilterRegistry next = successorWithReference();
 
         assertThat(next.checked(new MissingEntities(9, Set.of())).statuses()).isEmpty();

@@ -98,7 +98,7 @@ class FilterRegistryTest {
                 .filteredOn(w -> w instanceof Write.PutInterest)
                 .extracting(Write::partition)
                 .containsExactly(0, 1);
-        assertThat(writes).allMatch(w -> w.stamp().epoch() == 2);
+        assertThat(writes).allMatch(w -> w.epochVersion().epoch() == 2);
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Kafka topic of filters as a list of writes, with the two views that readers have: routers that follow live ignore
- * what is not newer by stamp, except for a removal of the same stamp; readers after a compaction find the last write of
+ * what is not newer by epoch version, except for a removal of the same epoch version; readers after a compaction find the last write of
  * each key.
  */
 final class SimulatedFilters {
@@ -57,7 +57,7 @@ final class SimulatedFilters {
         }
     }
 
-    /** Something that a former owner wrote arrives, if anything is on its way. */
+    /** Something that a former owner wrote arrives, if anything is in flight. */
     @Nullable
     Write arrive() {
         Write write = onTheirWay.poll();
@@ -67,10 +67,10 @@ final class SimulatedFilters {
         return write;
     }
 
-    /** The highest of what is on its way: an owner knows it from the claim that comes with each commit. */
+    /** The highest of what is in flight: an owner knows it from the claim that comes with each commit. */
     long lateEpoch() {
         return onTheirWay.stream()
-                .mapToLong(write -> write.stamp().epoch())
+                .mapToLong(write -> write.epochVersion().epoch())
                 .max()
                 .orElse(0);
     }
@@ -88,16 +88,18 @@ final class SimulatedFilters {
         log.add(write);
         String key = key(write);
         set(last, key, value(write));
-        int order = write.stamp().compareTo(newest.getOrDefault(key, EpochVersion.NONE));
+        int order = write.epochVersion().compareTo(newest.getOrDefault(key, EpochVersion.NONE));
         if (order > 0 || (order == 0 && value(write) == null)) {
-            newest.put(key, write.stamp());
+            newest.put(key, write.epochVersion());
             set(live, key, value(write));
         }
     }
 
     /** As {@link #append}, by an owner who must never write anything that is not newer than what is there. */
     private void appendInOrder(Write write) {
-        assertThat(write.stamp()).as("%s", write).isGreaterThan(newest.getOrDefault(key(write), EpochVersion.NONE));
+        assertThat(write.epochVersion())
+                .as("%s", write)
+                .isGreaterThan(newest.getOrDefault(key(write), EpochVersion.NONE));
         if (write instanceof Write.PutInterest put
                 && !put.interest().neighborhood().isEverywhere()) {
             assertThat(live)
@@ -114,16 +116,16 @@ final class SimulatedFilters {
                 inventory.slicePut(
                         w.partition(),
                         w.neighborhood(),
-                        w.stamp(),
+                        w.epochVersion(),
                         w.slice().count(),
                         w.filter().total(),
                         w.filter().worldVersion());
             } else if (write instanceof Write.DropSlice w) {
-                inventory.sliceGone(w.partition(), w.neighborhood(), w.stamp());
+                inventory.sliceDeleted(w.partition(), w.neighborhood(), w.epochVersion());
             } else if (write instanceof Write.PutInterest w) {
-                inventory.interestPut(w.partition(), w.interest(), w.stamp());
+                inventory.interestPut(w.partition(), w.interest(), w.epochVersion());
             } else if (write instanceof Write.DropInterest w) {
-                inventory.interestGone(w.partition(), w.interest(), w.stamp());
+                inventory.interestDeleted(w.partition(), w.interest(), w.epochVersion());
             }
         }
         return inventory;

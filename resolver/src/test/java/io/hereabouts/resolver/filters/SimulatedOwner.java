@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * One owner of {@code filters} from its take-over to its end. Whatever it does, it can be told how many writes it may still
+ * One owner of {@code filters} from its restoration to its end. Whatever it does, it can be notified of how many writes it may still
  * make: with that many it is dead, or with {@link #ALL} it lives on. It checks that it tells edges nothing that is not so.
  */
 final class SimulatedOwner {
@@ -91,7 +91,7 @@ final class SimulatedOwner {
     /** The next change of the world. */
     void hear(long now, int writes) {
         check(writes);
-        long seen = registry.seen();
+        long seen = registry.appliedVersion();
         if (seen == 0) {
             perform(
                     registry.changed(WorldChange.everything(world.version()), now)
@@ -122,7 +122,7 @@ final class SimulatedOwner {
         if (said.requestId() != null) {
             Request request = new Request(interest, said.requestId(), input);
             perform(registry.join(request, SimulatedEdges.descriptor(interest)), writes);
-        } else if (isOvertaken(interest, offset)) {
+        } else if (isOutdated(interest, offset)) {
             unfinished.remove(offset);
         } else {
             admitted.remove(interest);
@@ -130,7 +130,7 @@ final class SimulatedOwner {
         }
     }
 
-    private boolean isOvertaken(Interest interest, long offset) {
+    private boolean isOutdated(Interest interest, long offset) {
         for (long later = offset + 1; later < loadedEnd; later++) {
             if (edges.said(later).interest().equals(interest)) {
                 return true;
@@ -195,19 +195,21 @@ final class SimulatedOwner {
     /** A write of a former owner has arrived. */
     void observe(Write write) {
         Decision decision = write instanceof Write.PutInterest w
-                ? registry.observed(w.partition(), w.interest(), w.stamp())
+                ? registry.observed(w.partition(), w.interest(), w.epochVersion())
                 : write instanceof Write.DropInterest w
-                        ? registry.observed(w.partition(), w.interest(), w.stamp())
+                        ? registry.observed(w.partition(), w.interest(), w.epochVersion())
                         : write instanceof Write.PutSlice w
-                                ? registry.observed(w.partition(), w.neighborhood(), w.stamp())
+                                ? registry.observed(w.partition(), w.neighborhood(), w.epochVersion())
                                 : registry.observed(
-                                        write.partition(), ((Write.DropSlice) write).neighborhood(), write.stamp());
+                                        write.partition(),
+                                        ((Write.DropSlice) write).neighborhood(),
+                                        write.epochVersion());
         perform(decision, ALL);
     }
 
     /** Does all that there is to do. */
     void finish(long now) {
-        while (next < edges.end() || !resolving.isEmpty() || registry.seen() < world.version()) {
+        while (next < edges.end() || !resolving.isEmpty() || registry.appliedVersion() < world.version()) {
             hear(now, ALL);
             read(now, ALL);
             resolveOne(now, ALL);
@@ -254,14 +256,14 @@ final class SimulatedOwner {
     private void assertIsRefusedRightly(Request request) {
         NeighborhoodId id = request.interest().neighborhood();
         if (!id.equals(SimulatedWorld.REFUSED)) {
-            assertThat(world.lacksReference(id) || world.referenceChanged(id) > registry.seen())
+            assertThat(world.lacksReference(id) || world.referenceChanged(id) > registry.appliedVersion())
                     .as("%s was refused for a reason", request)
                     .isTrue();
         }
     }
 
     private void assertIsAdmittedRightly(NeighborhoodId id) {
-        long known = Math.max(checked, registry.seen());
+        long known = Math.max(checked, registry.appliedVersion());
         if (!id.isEverywhere() && world.referenceChanged(id) <= known && overtaken.getOrDefault(id, 0) < 3) {
             assertThat(world.lacksReference(id))
                     .as("the reference of %s, which somebody new got, is gone", id)
@@ -270,7 +272,7 @@ final class SimulatedOwner {
     }
 
     private void assertHasWhatWasTold(NeighborhoodId id) {
-        if (world.changed(id) <= registry.seen() && overtaken.getOrDefault(id, 0) < 3) {
+        if (world.changed(id) <= registry.appliedVersion() && overtaken.getOrDefault(id, 0) < 3) {
             Interest any = new Interest(id, TopicFilter.parse("none"), EdgeId.of("none"));
             SimulatedFilters.expected(Set.of(any), world, PARTITIONS).forEach((key, value) -> {
                 if (!value.isEmpty()) {

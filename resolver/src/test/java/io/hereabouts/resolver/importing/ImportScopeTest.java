@@ -16,29 +16,29 @@ import org.junit.jupiter.api.Test;
 
 final class ImportScopeTest {
 
-    private final ImportScope coverage = new ImportScope();
+    private final ImportScope scope = new ImportScope();
 
     @Test
     void shouldOwnWhatHasThePrefix() {
         WorldFile file = new GeoJsonFile(Path.of("a"), rules(IdRule.ofFeature().withPrefix("district/")));
-        coverage.add(file, read("district/1", "zone"));
-        coverage.add(file);
+        scope.add(file, read("district/1", "zone"));
+        scope.add(file);
 
-        assertThat(coverage.isMissing(entity("district/1", "zone"))).isFalse();
-        assertThat(coverage.isMissing(entity("district/2", "other"))).isTrue();
-        assertThat(coverage.isMissing(entity("districts/2", "zone"))).isFalse();
+        assertThat(scope.isMissing(entity("district/1", "zone"))).isFalse();
+        assertThat(scope.isMissing(entity("district/2", "other"))).isTrue();
+        assertThat(scope.isMissing(entity("districts/2", "zone"))).isFalse();
     }
 
     @Test
     void shouldOwnOpenStreetMapIds() {
         WorldFile file = new OsmPbfFile(Path.of("a"), rules(IdRule.ofFeature().withPrefix("osm/")));
-        coverage.add(file);
+        scope.add(file);
 
-        assertThat(coverage.isMissing(entity("osm/way/1", "k"))).isTrue();
-        assertThat(coverage.isMissing(entity("osm/node/1", "k"))).isTrue();
-        assertThat(coverage.isMissing(entity("osm/relation/1", "k"))).isTrue();
-        assertThat(coverage.isMissing(entity("osm/street/1", "k"))).isFalse();
-        assertThat(coverage.isMissing(entity("way/1", "k"))).isFalse();
+        assertThat(scope.isMissing(entity("osm/way/1", "k"))).isTrue();
+        assertThat(scope.isMissing(entity("osm/node/1", "k"))).isTrue();
+        assertThat(scope.isMissing(entity("osm/relation/1", "k"))).isTrue();
+        assertThat(scope.isMissing(entity("osm/street/1", "k"))).isFalse();
+        assertThat(scope.isMissing(entity("way/1", "k"))).isFalse();
         assertThat(new OsmPbfFile(Path.of("a"), rules(IdRule.ofProperty("ref"))).idPrefixes())
                 .isEmpty();
     }
@@ -46,36 +46,36 @@ final class ImportScopeTest {
     @Test
     void shouldOwnTheCategoriesItGaveWhereThereIsNoPrefix() {
         WorldFile file = new GeoJsonFile(Path.of("a"), rules(IdRule.ofFeature()));
-        coverage.add(file, read("d1", "detector"));
-        coverage.add(file, read("d2", "detector", "camera"));
-        coverage.add(file);
+        scope.add(file, read("d1", "detector"));
+        scope.add(file, read("d2", "detector", "camera"));
+        scope.add(file);
 
-        assertThat(coverage.isMissing(entity("d2", "camera"))).isFalse();
-        assertThat(coverage.isMissing(entity("d3", "camera"))).isTrue();
-        assertThat(coverage.isMissing(entity("d4", "camera", "detector"))).isTrue();
-        assertThat(coverage.isMissing(entity("d5", "camera", "pole"))).isFalse();
-        assertThat(coverage.isMissing(entity("d6", "detector/loop"))).isFalse();
+        assertThat(scope.isMissing(entity("d2", "camera"))).isFalse();
+        assertThat(scope.isMissing(entity("d3", "camera"))).isTrue();
+        assertThat(scope.isMissing(entity("d4", "camera", "detector"))).isTrue();
+        assertThat(scope.isMissing(entity("d5", "camera", "pole"))).isFalse();
+        assertThat(scope.isMissing(entity("d6", "detector/loop"))).isFalse();
     }
 
     @Test
     void shouldOwnNothingOfAFileThatWasNotReadToItsEnd() {
         WorldFile file = new GeoJsonFile(Path.of("a"), rules(IdRule.ofFeature().withPrefix("p/")));
-        coverage.add(file, read("p/1", "zone"));
-        assertThat(coverage.isMissing(entity("p/2", "zone"))).isFalse();
+        scope.add(file, read("p/1", "zone"));
+        assertThat(scope.isMissing(entity("p/2", "zone"))).isFalse();
     }
 
     @Test
     void shouldKeepWhatIsBadNow() {
         WorldFile file = new GeoJsonFile(Path.of("a"), rules(IdRule.ofFeature().withPrefix("p/")));
-        coverage.add(file, new Feature.Bad("line 1", "p/1", false, "geometry is EMPTY"));
-        coverage.add(file, new Feature.Skipped("line 2", "p/2", "no category"));
-        coverage.add(file);
+        scope.add(file, new Feature.Bad("line 1", "p/1", false, "geometry is EMPTY"));
+        scope.add(file, new Feature.Skipped("line 2", "p/2", "no category"));
+        scope.add(file);
 
-        assertThat(coverage.isMissing(entity("p/1", "zone"))).isFalse();
-        assertThat(coverage.isMissing(entity("p/2", "zone"))).isTrue();
-        assertThat(coverage.withoutId()).isZero();
-        coverage.add(file, new Feature.Bad("line 3", null, false, "no id"));
-        assertThat(coverage.withoutId()).isEqualTo(1);
+        assertThat(scope.isMissing(entity("p/1", "zone"))).isFalse();
+        assertThat(scope.isMissing(entity("p/2", "zone"))).isTrue();
+        assertThat(scope.withoutId()).isZero();
+        scope.add(file, new Feature.Bad("line 3", null, false, "no id"));
+        assertThat(scope.withoutId()).isEqualTo(1);
     }
 
     private static ImportRules rules(IdRule ids) {

@@ -22,7 +22,7 @@ import org.locationtech.jts.geom.Polygon;
 final class RealGeometriesTest {
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void shouldReadAnAreaWithAThousandHoles() throws Exception {
@@ -62,7 +62,7 @@ final class RealGeometriesTest {
     private ReadFile read(String name, boolean repair) throws Exception {
         Optional<Path> data = RealCity.data();
         assumeTrue(data.isPresent(), "real city data");
-        Path file = folder.resolve("area.geojson");
+        Path file = directory.resolve("area.geojson");
         try (InputStream in = new GZIPInputStream(
                 Files.newInputStream(data.get().resolve("geometries").resolve(name)))) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);

@@ -22,7 +22,7 @@ final class SequenceAndWktTest {
             new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("is", ""), DuplicateIds.LAST_WINS);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void shouldReadAFeatureALine() throws Exception {
@@ -65,7 +65,7 @@ final class SequenceAndWktTest {
 
     @Test
     void shouldReadGzippedSequences() throws Exception {
-        Path file = folder.resolve("seq.gz");
+        Path file = directory.resolve("seq.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write(
                     "{\"type\":\"Feature\",\"id\":1,\"properties\":{\"is\":\"k\"},\"geometry\":{\"type\":\"Point\",\"coordinates\":[1,2]}}"
@@ -87,16 +87,16 @@ final class SequenceAndWktTest {
                 "{ | false",
                 "'' | false"
             })
-    void shouldTellASequenceFromACollection(String text, boolean sequence) throws Exception {
-        assertThat(GeoJsonSequence.isSequence(Files.writeString(folder.resolve("x"), text)))
+    void shouldDistinguishASequenceFromACollection(String text, boolean sequence) throws Exception {
+        assertThat(GeoJsonSequence.isSequence(Files.writeString(directory.resolve("x"), text)))
                 .isEqualTo(sequence);
-        assertThat(GeoJsonSequence.isSequence(folder.resolve("none"))).isFalse();
+        assertThat(GeoJsonSequence.isSequence(directory.resolve("none"))).isFalse();
     }
 
     @Test
     void shouldReadWktFromCsv() throws Exception {
         Path file = Files.writeString(
-                folder.resolve("zones.csv"),
+                directory.resolve("zones.csv"),
                 """
                 name;shape
                 a;POLYGON ((0 0, 2 0, 2 2, 0 0))
@@ -124,7 +124,7 @@ final class SequenceAndWktTest {
     }
 
     private ReadFile read(String text) throws IOException {
-        Path file = Files.writeString(folder.resolve("seq.geojson"), text);
+        Path file = Files.writeString(directory.resolve("seq.geojson"), text);
         WorldFile found = FileFormats.of(file, null, RULES);
         assertThat(found).isInstanceOf(GeoJsonSequence.class);
         return ReadFile.of(found);

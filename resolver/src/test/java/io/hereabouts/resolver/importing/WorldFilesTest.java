@@ -28,7 +28,7 @@ final class WorldFilesTest {
             new ImportRules(IdRule.ofFeature(), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void shouldReadGoodFeaturesAndNameBadOnes() throws Exception {
@@ -65,7 +65,7 @@ final class WorldFilesTest {
 
     @Test
     void shouldReadGzipAndCountBytes() throws Exception {
-        Path file = folder.resolve("town.geojson.gz");
+        Path file = directory.resolve("town.geojson.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write(collection(feature("\"id\":\"a\"")).getBytes(StandardCharsets.UTF_8));
         }
@@ -145,14 +145,14 @@ final class WorldFilesTest {
         assertThat(entities(features).get(0).categories()).containsExactly(Category.of("zone/park/large"));
         assertThat(entities(features).get(0).properties().values()).isEqualTo(Map.of("kind", "park/large"));
         assertThat(bad(features)).hasSize(3);
-        assertThat(bad(features).get(0)).endsWith("zone/5 id was there before");
+        assertThat(bad(features).get(0)).endsWith("zone/5 duplicate id");
         assertThat(bad(features).get(1)).endsWith("zone/6 no category: property 'kind' is missing");
         assertThat(bad(features).get(2)).endsWith("zone/7 category 'zone/a//b' has an empty level");
     }
 
     @Test
     void shouldReadCsvAsPublishersWriteIt() throws Exception {
-        Path file = folder.resolve("detectors.csv");
+        Path file = directory.resolve("detectors.csv");
         String text =
                 """
                 name;straße;länge;breite
@@ -195,7 +195,7 @@ final class WorldFilesTest {
 
     @Test
     void shouldSkipByteOrderMark() throws Exception {
-        Path file = folder.resolve("bom.csv");
+        Path file = directory.resolve("bom.csv");
         Files.writeString(file, "\uFEFFlon,lat,id\n1,2,a\n");
         ImportRules rules = new ImportRules(
                 IdRule.ofProperty("id"), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
@@ -213,8 +213,8 @@ final class WorldFilesTest {
                    "encoding": "iso-8859-1"}, "id": {"property": "n", "prefix": "p/"}, "duplicateIds": "first", "repair": true,
                    "category": {"property": "c", "under": "u"}}]}
                 """,
-                folder);
-        assertThat(((GeoJsonFile) files.get(0)).file()).isEqualTo(folder.resolve("a.geojson.gz"));
+                directory);
+        assertThat(((GeoJsonFile) files.get(0)).file()).isEqualTo(directory.resolve("a.geojson.gz"));
         CsvFile csv = (CsvFile) files.get(1);
         assertThat(csv.layout())
                 .isEqualTo(new CsvLayout(new CsvLayout.LonLat("x", "y"), ';', true, StandardCharsets.ISO_8859_1));
@@ -239,13 +239,13 @@ final class WorldFilesTest {
                 "{\"files\": | malformed JSON"
             })
     void shouldRefuseBadManifest(String text, String problem) {
-        assertThatThrownBy(() -> WorldManifest.parse(text, folder))
+        assertThatThrownBy(() -> WorldManifest.parse(text, directory))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(problem);
     }
 
     private GeoJsonFile geoJson(ImportRules rules, String text) throws IOException {
-        return new GeoJsonFile(Files.writeString(folder.resolve("town.geojson"), text), rules);
+        return new GeoJsonFile(Files.writeString(directory.resolve("town.geojson"), text), rules);
     }
 
     private static String collection(String features) {

@@ -44,7 +44,7 @@ final class BoundaryIndexTest {
     private static void assertLocatesAsJts(Geometry area, Random random) {
         RelateNG boundary = RelateNG.prepare(area.getBoundary());
         RelateNG whole = RelateNG.prepare(area);
-        BoundaryIndex outline = new BoundaryIndex(area);
+        BoundaryIndex index = new BoundaryIndex(area);
         int[] seen = new int[3];
 
         for (int i = 0; i < 5_000; i++) {
@@ -53,7 +53,7 @@ final class BoundaryIndexTest {
             Geometry box = FACTORY.toGeometry(new Envelope(x, x + random.nextInt(3), y, y + random.nextInt(3)));
             int side = whole.evaluate(box, RelatePredicate.intersects()) ? Location.INTERIOR : Location.EXTERIOR;
             int expected = boundary.evaluate(box, RelatePredicate.intersects()) ? Location.BOUNDARY : side;
-            assertThat(outline.locate(box)).as("%s", box).isEqualTo(expected);
+            assertThat(index.locate(box)).as("%s", box).isEqualTo(expected);
             seen[expected]++;
         }
 

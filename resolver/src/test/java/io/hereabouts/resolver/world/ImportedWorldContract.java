@@ -36,7 +36,7 @@ public abstract class ImportedWorldContract {
             new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("categories", ""), DuplicateIds.LAST_WINS);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private WorldModel world;
 
@@ -155,7 +155,7 @@ public abstract class ImportedWorldContract {
                 ways.add((2 * i + 1) + " " + (i - side) + "," + i + " highway=primary");
             }
         }
-        Path file = folder.resolve("streets.osm.pbf");
+        Path file = directory.resolve("streets.osm.pbf");
         try (TestPbf pbf = TestPbf.create(file)) {
             pbf.denseNodes(nodes.toArray(new String[0])).ways(ways.toArray(new String[0]));
         }
@@ -180,7 +180,7 @@ public abstract class ImportedWorldContract {
     }
 
     private void importText(String text) throws Exception {
-        Path file = Files.writeString(folder.resolve("import.geojson"), text);
+        Path file = Files.writeString(directory.resolve("import.geojson"), text);
         ReadFile read = ReadFile.of(FileFormats.of(file, null, RULES));
         assertThat(read.bad()).isEmpty();
         world.apply(ChangeSet.upsert(read.entities().values()));

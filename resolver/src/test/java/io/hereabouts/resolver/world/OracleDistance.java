@@ -19,7 +19,7 @@ final class OracleDistance {
 
     private static final int GRID = 8;
     /** Near a pole a longer edge may have several places that are nearer than those beside them. */
-    private static final double MOST_TURN = 30;
+    private static final double MAX_TURN = 30;
 
     private OracleDistance() {}
 
@@ -143,7 +143,7 @@ final class OracleDistance {
     }
 
     private static void cut(Coordinate from, Coordinate to, List<Coordinate[]> edges) {
-        int pieces = (int) Math.max(1, Math.ceil(Math.abs(to.x - from.x) / MOST_TURN));
+        int pieces = (int) Math.max(1, Math.ceil(Math.abs(to.x - from.x) / MAX_TURN));
         Coordinate begin = from;
         for (int i = 1; i <= pieces; i++) {
             double t = (double) i / pieces;

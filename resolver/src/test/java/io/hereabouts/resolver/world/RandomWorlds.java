@@ -30,7 +30,7 @@ final class RandomWorlds {
     private static final List<String> PATTERNS = List.of(
             "T*F**F***", "FF*FF****", "F***1****", "T********", "*T*******", "FF*FF*0**", "**T**F***", "212101212");
     private static final double[] DISTANCES = {1.3, 41.7, 137.3, 512.9};
-    private static final int MOST_STAGES = 4;
+    private static final int MAX_STAGES = 4;
 
     private final Random random;
     private final RandomGeometries geometries;
@@ -50,7 +50,7 @@ final class RandomWorlds {
 
     /** A descriptor for a world that has entities 0 to {@code entities - 1}. */
     NeighborhoodDescriptor descriptor(int entities) {
-        int count = 1 + random.nextInt(MOST_STAGES);
+        int count = 1 + random.nextInt(MAX_STAGES);
         List<Stage> stages = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             stages.add(stage(i, entities));

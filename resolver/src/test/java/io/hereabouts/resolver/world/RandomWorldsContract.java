@@ -25,7 +25,7 @@ public abstract class RandomWorldsContract {
     private static final int DESCRIPTORS = Integer.getInteger("hereabouts.resolver.descriptors", 400);
     private static final int DESCRIPTORS_A_WORLD = 25;
     private static final int ENTITIES = 30;
-    private static final double LEAST_SHARE = 0.05;
+    private static final double MIN_SHARE = 0.05;
 
     private final OraclePairs pairs = new OraclePairs();
     private int resolved;
@@ -44,7 +44,7 @@ public abstract class RandomWorldsContract {
         report();
         pairs.answers().forEach((relation, counts) -> {
             double share = (double) counts[1] / (counts[0] + counts[1]);
-            assertThat(share).as("share of pairs with %s", relation).isBetween(LEAST_SHARE, 1 - LEAST_SHARE);
+            assertThat(share).as("share of pairs with %s", relation).isBetween(MIN_SHARE, 1 - MIN_SHARE);
         });
         assertThat(pairs.answers()).containsOnlyKeys(Relation.values());
         assertThat(empty).as("empty results of %d", resolved).isLessThanOrEqualTo(resolved / 2);

@@ -43,13 +43,13 @@ final class RelationSuite {
      */
     record Assertion(String operation, boolean aFirst, String argument, String expected) {}
 
-    /** The cases of all XML files below the folder, by file name. */
-    static List<Case> in(Path folder) {
+    /** The cases of all XML files below the directory, by file name. */
+    static List<Case> in(Path directory) {
         List<Case> cases = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file :
                     files.filter(f -> f.toString().endsWith(".xml")).sorted().toList()) {
-                cases.addAll(read(file, folder.relativize(file).toString()));
+                cases.addAll(read(file, directory.relativize(file).toString()));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -239,7 +239,7 @@ public abstract class ResolutionContract extends WorldFixture {
     @Test
     void shouldRefuseNeighborhoodBeyondTheLimit() throws Exception {
         ChangeSet.Builder many = ChangeSet.builder();
-        for (int i = 0; i <= MOST_ENTITIES; i++) {
+        for (int i = 0; i <= MAX_ENTITIES; i++) {
             many.upsert(entity("k" + i, "kiosk", "POINT (" + i / 100.0 + " 0)"));
         }
         world.apply(many.build());
@@ -247,7 +247,7 @@ public abstract class ResolutionContract extends WorldFixture {
         UnresolvableException refused = catchThrowableOfType(UnresolvableException.class, () -> resolve(all));
         assertThat(refused.reason()).isEqualTo(Reason.TOO_MANY_ENTITIES);
         world.apply(ChangeSet.delete(Set.of(EntityId.of("k7"))));
-        assertThat(resolve(all)).hasSize(MOST_ENTITIES);
+        assertThat(resolve(all)).hasSize(MAX_ENTITIES);
     }
 
     private static String[] words(String text) {

@@ -93,7 +93,7 @@ public abstract class WorldChangesContract {
     }
 
     @Test
-    void shouldTellEachChangeOnceInOrder() throws Exception {
+    void shouldReportEachChangeOnceInOrder() throws Exception {
         try (WorldModel world = newWorld()) {
             assertThat(world.awaitChanges(0, SHORT)).isEmpty();
             RandomWorlds random = new RandomWorlds(7);
@@ -147,7 +147,7 @@ public abstract class WorldChangesContract {
     }
 
     @Test
-    void shouldTellAWaitingReaderAtOnce() throws Exception {
+    void shouldNotifyAWaitingReaderAtOnce() throws Exception {
         try (WorldModel world = newWorld()) {
             Thread writer = new Thread(() -> {
                 try {
@@ -167,7 +167,7 @@ public abstract class WorldChangesContract {
 
     /** Nobody knows what happened to a world before it began, or in another world. */
     @Test
-    void shouldSayThatEverythingMayHaveChangedSinceAVersionItNeverHad() throws Exception {
+    void shouldReportThatEverythingMayHaveChangedSinceAVersionItNeverHad() throws Exception {
         try (WorldModel world = newWorld()) {
             world.apply(ChangeSet.upsert(List.of(point("m", "road/a", 10))));
 

@@ -20,7 +20,7 @@ abstract class WorldFixture {
 
     static final DescriptorParser PARSER = new DescriptorParser(DescriptorLimits.DEFAULT);
     /** In a neighborhood. */
-    static final int MOST_ENTITIES = 50;
+    static final int MAX_ENTITIES = 50;
 
     WorldModel world;
 
@@ -29,7 +29,7 @@ abstract class WorldFixture {
 
     @BeforeEach
     void openWorld() throws Exception {
-        world = newWorld(new ResolutionLimits(MOST_ENTITIES, Duration.ofSeconds(30)));
+        world = newWorld(new ResolutionLimits(MAX_ENTITIES, Duration.ofSeconds(30)));
     }
 
     @AfterEach

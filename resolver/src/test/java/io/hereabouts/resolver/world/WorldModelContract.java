@@ -74,7 +74,7 @@ public abstract class WorldModelContract extends WorldFixture {
     }
 
     @Test
-    void shouldSayWhichEntitiesItDoesNotHave() throws Exception {
+    void shouldReportWhichEntitiesItDoesNotHave() throws Exception {
         EntityId here = EntityId.of("here");
         EntityId deleted = EntityId.of("Straße/π 🚲, 'gone'");
         EntityId never = EntityId.of("never");

@@ -16,7 +16,7 @@ public final class FileFormats {
 
     private FileFormats() {}
 
-    /** True if the features' properties are OpenStreetMap tags, so that categories need not be told. */
+    /** True if the features' properties are OpenStreetMap tags, so that categories need not be given. */
     public static boolean isOsm(Path file) throws IOException {
         return OsmPbfFile.isPbf(file);
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * {"files": [
- *   {"file": "districts.geojson.gz",                         relative to the manifest's folder
+ *   {"file": "districts.geojson.gz",                         relative to the manifest's directory
  *    "id": {"property": "key", "prefix": "district/"},       absent: the Feature's own id
  *    "category": {"constant": "zone/district"}},             or {"property": …, "under": …}, {"osm": true}, {"osmMapping": FILE};
  *                                                           absent: {"osm": true}, if the file is PBF
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *    "csv": {"lon": "x", "lat": "y", "separator": ";",       present: the file is CSV; a "wkt" column instead of lon and lat
  *            "decimalComma": true, "encoding": "ISO-8859-1"},
  *    "duplicateIds": "first",                                 or last (the default), or refuse
- *    "repair": true,                                         mends invalid geometries
+ *    "repair": true,                                         repairs invalid geometries
  *    "category": {"constant": "detector"}}]}
  * }</pre>
  */
@@ -51,10 +51,10 @@ public final class WorldManifest {
     /**
      * The files of a manifest.
      *
-     * @param folder what the file names are relative to
+     * @param directory what the file names are relative to
      * @throws IllegalArgumentException naming the JSON path and what is wrong
      */
-    public static List<WorldFile> parse(String text, Path folder) {
+    public static List<WorldFile> parse(String text, Path directory) {
         Manifest manifest;
         try {
             manifest = JSON.readValue(text, Manifest.class);
@@ -75,7 +75,7 @@ public final class WorldManifest {
                 throw new IllegalArgumentException("$.files[" + i + "]: expected an object, found null");
             }
             try {
-                files.add(manifest.files.get(i).toFile(folder));
+                files.add(manifest.files.get(i).toFile(directory));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("$.files[" + i + "]." + e.getMessage(), e);
             }
@@ -93,15 +93,15 @@ public final class WorldManifest {
             @Nullable String duplicateIds,
             boolean repair) {
 
-        WorldFile toFile(Path folder) {
+        WorldFile toFile(Path directory) {
             if (file == null) {
                 throw new IllegalArgumentException("file: missing");
             }
-            Path path = folder.resolve(file);
+            Path path = directory.resolve(file);
             try {
                 ImportRules rules = new ImportRules(
                         id == null ? IdRule.ofFeature() : new IdRule(id.property, orEmpty(id.prefix)),
-                        categories(path, folder),
+                        categories(path, directory),
                         duplicate(duplicateIds == null ? "last" : duplicateIds),
                         repair);
                 return FileFormats.of(path, csv == null ? null : csv.toLayout(), rules);
@@ -110,9 +110,9 @@ public final class WorldManifest {
             }
         }
 
-        private CategoryRule categories(Path path, Path folder) throws IOException {
+        private CategoryRule categories(Path path, Path directory) throws IOException {
             if (category != null) {
-                return category.toRule(folder);
+                return category.toRule(directory);
             }
             if (csv == null && FileFormats.isOsm(path)) {
                 return CategoryRule.osmTags();
@@ -140,7 +140,7 @@ public final class WorldManifest {
             boolean osm,
             @Nullable String osmMapping) {
 
-        CategoryRule toRule(Path folder) {
+        CategoryRule toRule(Path directory) {
             int ways = (constant == null ? 0 : 1)
                     + (property == null ? 0 : 1)
                     + (osm ? 1 : 0)
@@ -149,7 +149,7 @@ public final class WorldManifest {
                 throw new IllegalArgumentException("category: expected one of constant, property, osm and osmMapping");
             }
             if (osmMapping != null) {
-                return mapping(folder.resolve(osmMapping));
+                return mapping(directory.resolve(osmMapping));
             }
             if (constant != null) {
                 return CategoryRule.constant(Category.of(constant));

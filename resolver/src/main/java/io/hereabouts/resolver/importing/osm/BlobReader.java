@@ -21,8 +21,8 @@ import java.util.zip.Inflater;
  */
 final class BlobReader implements Closeable {
 
-    private static final int MOST_HEADER_BYTES = 64 << 10;
-    private static final int MOST_BYTES = 32 << 20;
+    private static final int MAX_HEADER_BYTES = 64 << 10;
+    private static final int MAX_BYTES = 32 << 20;
 
     private final Path file;
     private final FileChannel channel;
@@ -58,7 +58,7 @@ final class BlobReader implements Closeable {
             return false;
         }
         int headerSize = bytes(begin, Integer.BYTES).getInt();
-        if (headerSize <= 0 || headerSize > MOST_HEADER_BYTES) {
+        if (headerSize <= 0 || headerSize > MAX_HEADER_BYTES) {
             throw malformed("not PBF: a header of " + headerSize + " bytes");
         }
         try {
@@ -68,8 +68,8 @@ final class BlobReader implements Closeable {
         } catch (InvalidProtocolBufferException e) {
             throw malformed("not PBF: " + e.getMessage());
         }
-        if (dataSize < 0 || dataSize > MOST_BYTES) {
-            throw malformed("a blob of " + dataSize + " bytes, the limit is " + MOST_BYTES);
+        if (dataSize < 0 || dataSize > MAX_BYTES) {
+            throw malformed("a blob of " + dataSize + " bytes, the limit is " + MAX_BYTES);
         }
         next = begin + Integer.BYTES + headerSize + dataSize;
         if (next > size) {
@@ -112,8 +112,8 @@ final class BlobReader implements Closeable {
     }
 
     private ByteString inflated(ByteString packed, int rawSize) throws IOException {
-        if (rawSize < 0 || rawSize > MOST_BYTES) {
-            throw malformed("a blob of " + rawSize + " bytes, the limit is " + MOST_BYTES);
+        if (rawSize < 0 || rawSize > MAX_BYTES) {
+            throw malformed("a blob of " + rawSize + " bytes, the limit is " + MAX_BYTES);
         }
         Inflater inflater = new Inflater();
         try {

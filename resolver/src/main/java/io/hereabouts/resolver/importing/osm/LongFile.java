@@ -26,7 +26,7 @@ final class LongFile implements Closeable {
     private final List<LongBuffer> segments = new ArrayList<>();
     private long size;
 
-    /** In the system's folder for temporary files. */
+    /** In the system's directory for temporary files. */
     LongFile() throws IOException {
         file = Files.createTempFile("hereabouts-nodes", ".tmp");
         channel = FileChannel.open(

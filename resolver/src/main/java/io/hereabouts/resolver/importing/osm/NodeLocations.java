@@ -20,7 +20,7 @@ final class NodeLocations implements Closeable {
     private final NodeIds ids;
     private final LongFile places = new LongFile();
 
-    /** In the system's folder for temporary files. */
+    /** In the system's directory for temporary files. */
     NodeLocations() throws IOException {
         this(RUN);
     }
@@ -35,7 +35,7 @@ final class NodeLocations implements Closeable {
         ids.add(id);
     }
 
-    /** Makes room for the places; returns how many nodes are needed. */
+    /** Allocates space for the places; returns how many nodes are needed. */
     long prepare() throws IOException {
         long count = ids.sort();
         places.extendTo(count);

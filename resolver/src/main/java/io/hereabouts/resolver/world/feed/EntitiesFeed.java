@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * version have the same world.
  *
  * <p>A record that belongs to no such change set is counted and skipped, and so is a batch that fails for any other
- * reason. A failure while the topic is first read starts the reading anew.
+ * reason. A failure while the topic is first read restarts the load.
  */
 public final class EntitiesFeed implements AutoCloseable, HealthCheck {
 
@@ -93,14 +93,16 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
     }
 
     /**
-     * A number that grows with each record, and is at least the version of a world that has read the topic to these end offsets.
+     * A number that grows with each record, and is at least the version of a world that has read the topic to these end
+     * offsets.
      */
     static long version(Map<TopicPartition, Long> ends) {
         return ends.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /**
-     * Waits until the world has all that the topic held when the feed was started; false if it took longer, or the follower has died.
+     * Waits until the world has all that the topic held when the feed was started; false if it took longer, or the
+     * follower has died.
      */
     public boolean awaitReady(Duration atMost) throws InterruptedException {
         return loadedOrStopped.await(atMost.toMillis(), TimeUnit.MILLISECONDS) && !stopped;

@@ -45,9 +45,9 @@ public final class EntityMirror implements EntityReplica {
     public record Difference(long upserted, long deleted) {}
 
     /**
-     * Brings the topic in line with the world; returns when Kafka has acknowledged all of it.
+     * Reconciles the topic with the world; returns when Kafka has acknowledged all of it.
      *
-     * @param progress told how many records Kafka has acknowledged, on another thread
+     * @param progress notified of how many records Kafka has acknowledged, on another thread
      * @throws org.apache.kafka.common.KafkaException if something could not be written
      */
     public static Difference sync(
@@ -55,7 +55,7 @@ public final class EntityMirror implements EntityReplica {
             throws WorldUnavailableException {
         try (EntityWriter writer = new EntityWriter(kafka, topics, world.version(), progress)) {
             EntityMirror mirror = new EntityMirror(kafka, topics, writer);
-            world.correct(mirror);
+            world.reconcile(mirror);
             writer.flush();
             return new Difference(mirror.upserted, mirror.deleted);
         }
@@ -91,7 +91,7 @@ public final class EntityMirror implements EntityReplica {
                 record.value() == null ? null : categories(record.value()));
     }
 
-    /** The categories in a record; none if it cannot be read or has a geometry, so that it is written anew. */
+    /** The categories in a record; none if it cannot be read or has a geometry, so that it is rewritten. */
     private static List<String> categories(byte[] value) {
         try {
             Entity entity = Framing.decode(value, Entity.class);

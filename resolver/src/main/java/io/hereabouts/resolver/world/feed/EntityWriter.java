@@ -35,7 +35,7 @@ final class EntityWriter implements AutoCloseable {
     /**
      * A writer for a world in this version.
      *
-     * @param progress told how many records Kafka has acknowledged, on another thread
+     * @param progress notified of how many records Kafka has acknowledged, on another thread
      */
     EntityWriter(KafkaConnection kafka, TopicCatalogue topics, long worldVersion, LongConsumer progress) {
         this.topics = topics;

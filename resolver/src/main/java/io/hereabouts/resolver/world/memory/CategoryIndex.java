@@ -23,19 +23,19 @@ final class CategoryIndex {
      * Each search looks at all entities that have come since; with so many, that takes about as long as searching the
      * tree.
      */
-    private static final int MOST_SINCE = 1_024;
+    private static final int MAX_DELTA = 1_024;
 
-    private static final int BASE_TO_SINCE = 8;
+    private static final int BASE_TO_DELTA = 8;
 
     private final Base base;
-    private final List<PhysicalEntity> come;
+    private final List<PhysicalEntity> inserted;
     /** Entities of the base that are gone. */
-    private final Set<PhysicalEntity> gone;
+    private final Set<PhysicalEntity> deleted;
 
-    private CategoryIndex(Base base, List<PhysicalEntity> come, Set<PhysicalEntity> gone) {
+    private CategoryIndex(Base base, List<PhysicalEntity> inserted, Set<PhysicalEntity> deleted) {
         this.base = base;
-        this.come = come;
-        this.gone = gone;
+        this.inserted = inserted;
+        this.deleted = deleted;
     }
 
     /**
@@ -43,10 +43,10 @@ final class CategoryIndex {
      */
     CategoryIndex with(List<PhysicalEntity> added, Set<PhysicalEntity> removed) {
         Set<PhysicalEntity> nextGone = byIdentity();
-        nextGone.addAll(gone);
+        nextGone.addAll(deleted);
         nextGone.addAll(removed);
-        List<PhysicalEntity> nextCome = new ArrayList<>(come.size() + added.size());
-        for (PhysicalEntity entity : come) {
+        List<PhysicalEntity> nextCome = new ArrayList<>(inserted.size() + added.size());
+        for (PhysicalEntity entity : inserted) {
             if (!nextGone.remove(entity)) {
                 nextCome.add(entity);
             }
@@ -58,36 +58,36 @@ final class CategoryIndex {
         }
         CategoryIndex next = new CategoryIndex(base, nextCome, nextGone);
         int since = nextCome.size() + nextGone.size();
-        boolean few = since <= Math.min(MOST_SINCE, base.entities.size() / BASE_TO_SINCE);
+        boolean few = since <= Math.min(MAX_DELTA, base.entities.size() / BASE_TO_DELTA);
         return few ? next : new CategoryIndex(new Base(next.entities()), List.of(), Set.of());
     }
 
     boolean isEmpty() {
-        return base.entities.size() == gone.size() && come.isEmpty();
+        return base.entities.size() == deleted.size() && inserted.isEmpty();
     }
 
     /** All of them; O(n) if any has come or gone. */
     List<PhysicalEntity> entities() {
-        if (come.isEmpty() && gone.isEmpty()) {
+        if (inserted.isEmpty() && deleted.isEmpty()) {
             return base.entities;
         }
-        List<PhysicalEntity> all = new ArrayList<>(base.entities.size() - gone.size() + come.size());
+        List<PhysicalEntity> all = new ArrayList<>(base.entities.size() - deleted.size() + inserted.size());
         for (PhysicalEntity entity : base.entities) {
-            if (!gone.contains(entity)) {
+            if (!deleted.contains(entity)) {
                 all.add(entity);
             }
         }
-        all.addAll(come);
+        all.addAll(inserted);
         return all;
     }
 
     /** Every entity whose box meets this one. */
     List<PhysicalEntity> near(Envelope box) {
         List<PhysicalEntity> near = base.near(box);
-        if (!gone.isEmpty()) {
-            near.removeIf(gone::contains);
+        if (!deleted.isEmpty()) {
+            near.removeIf(deleted::contains);
         }
-        for (PhysicalEntity entity : come) {
+        for (PhysicalEntity entity : inserted) {
             if (entity.geometry().getEnvelopeInternal().intersects(box)) {
                 near.add(entity);
             }

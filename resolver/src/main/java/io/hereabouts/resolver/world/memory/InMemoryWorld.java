@@ -28,11 +28,11 @@ import java.util.stream.Collectors;
  */
 public final class InMemoryWorld implements WorldModel {
 
-    private static final int REMEMBERED = 200_000;
+    private static final int HISTORY_SIZE = 200_000;
 
     private final ResolutionLimits limits;
     private final LongSupplier nanoTime;
-    private final ChangeHistory history = new ChangeHistory(REMEMBERED);
+    private final ChangeHistory history = new ChangeHistory(HISTORY_SIZE);
     private volatile Snapshot newest = Snapshot.EMPTY;
 
     public InMemoryWorld(ResolutionLimits limits) {

@@ -77,14 +77,14 @@ final class Snapshot implements WorldView<RuntimeException> {
 
     @Override
     public void named(Stage stage, Sink each) throws UnresolvableException {
-        handOver(stage.named().stream().map(byId::get).filter(Objects::nonNull).toList(), each);
+        emit(stage.named().stream().map(byId::get).filter(Objects::nonNull).toList(), each);
     }
 
     @Override
     public void near(Stage stage, List<Envelope> boxes, Sink each) throws UnresolvableException {
         for (CategoryIndex index : selectedBy(stage.categories())) {
             for (Envelope box : boxes) {
-                handOver(index.near(box), each);
+                emit(index.near(box), each);
             }
         }
     }
@@ -92,7 +92,7 @@ final class Snapshot implements WorldView<RuntimeException> {
     @Override
     public void all(List<Category> categories, Sink each) throws UnresolvableException {
         for (CategoryIndex index : selectedBy(categories)) {
-            handOver(index.entities(), each);
+            emit(index.entities(), each);
         }
     }
 
@@ -101,7 +101,7 @@ final class Snapshot implements WorldView<RuntimeException> {
         selectedBy(categories).forEach(index -> index.entities().forEach(entity -> each.accept(entity.id())));
     }
 
-    private static void handOver(List<PhysicalEntity> entities, Sink each) throws UnresolvableException {
+    private static void emit(List<PhysicalEntity> entities, Sink each) throws UnresolvableException {
         for (PhysicalEntity entity : entities) {
             each.accept(entity.id(), entity.geometry());
         }

@@ -20,7 +20,7 @@ import org.locationtech.jts.geom.Envelope;
 final class CandidateQuery {
 
     /** A larger geometry is null in the rows of candidates, so that their number bounds the memory that they take. */
-    private static final int MOST_BYTES = 2_000;
+    private static final int MAX_BYTES = 2_000;
 
     /** As PostGIS stores one: a header of 16 bytes and two doubles. */
     private static final int POINT_BYTES = 32;
@@ -29,7 +29,7 @@ final class CandidateQuery {
     private static final String ENTITY = "SELECT id, ST_AsBinary(geom)";
     /** The stored size is known without reading a geometry, but beyond a point's it may be that of a compressed one. */
     private static final String CANDIDATE = "SELECT c.id, CASE WHEN pg_column_size(c.geom) <= " + POINT_BYTES
-            + " OR (pg_column_size(c.geom) <= " + MOST_BYTES + " AND ST_MemSize(c.geom) <= " + MOST_BYTES
+            + " OR (pg_column_size(c.geom) <= " + MAX_BYTES + " AND ST_MemSize(c.geom) <= " + MAX_BYTES
             + ") THEN ST_AsBinary(c.geom) END FROM hereabouts.entity c";
 
     private final StringBuilder text = new StringBuilder(VERSION);

@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of the ids and categories of the world's entities in another place. It is told where it differs from the
+ * A copy of the ids and categories of the world's entities in another place. It is corrected where it differs from the
  * world.
  */
 public interface EntityReplica {

@@ -135,7 +135,7 @@ public record PostgisQuery(PostgisConnection database, String sql, String geomet
         }
         return switch (SqlState.of(e)) {
             case CONNECTION_LOST, UNAVAILABLE ->
-                new SourceUnavailableException("the query cannot be asked: " + e.getMessage(), e);
+                new SourceUnavailableException("cannot run the query: " + e.getMessage(), e);
             default -> new IOException("the query failed: " + e.getMessage(), e);
         };
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.flywaydb.core.api.FlywayException;
 
 /**
- * What a look at a database finds, without changing anything in it.
+ * The state of a database, read without changing anything in it.
  *
  * @param pending migrations that the next resolver to start will make
  * @param entity one of the world's, if it has any
@@ -18,7 +18,7 @@ import org.flywaydb.core.api.FlywayException;
 public record PostgisStatus(int pending, Optional<PhysicalEntity> entity) {
 
     /**
-     * Looks at a database.
+     * Reads the status of a database.
      *
      * @throws WorldUnavailableException if the database cannot be asked, or has no world yet
      */
@@ -27,7 +27,7 @@ public record PostgisStatus(int pending, Optional<PhysicalEntity> entity) {
             int pending = Transactions.schema(target).info().pending().length;
             return new PostgisStatus(pending, pending == 0 ? anEntity(target) : Optional.empty());
         } catch (FlywayException e) {
-            throw new WorldUnavailableException("cannot ask " + target + ": " + e.getMessage(), e);
+            throw new WorldUnavailableException("cannot read the status of " + target + ": " + e.getMessage(), e);
         } catch (StatementTimeoutException | UnresolvableException e) {
             throw new IllegalStateException("nothing was to be resolved, and nothing has a timeout", e);
         }

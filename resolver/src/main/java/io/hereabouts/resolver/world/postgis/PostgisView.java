@@ -27,13 +27,13 @@ import org.locationtech.jts.geom.Geometry;
 
 /**
  * The world as one resolution reads it on one connection. To end a transaction costs a round trip, as much as a small
- * resolution, so there is none at first: each statement says which version it has seen. If two differ, or one has so many
- * rows that they need a cursor, the resolution begins again in a transaction. For one thread.
+ * resolution, so there is none at first: each statement says which version it has seen. If two differ, or one has so
+ * many rows that they need a cursor, the resolution begins again in a transaction. For one thread.
  */
 final class PostgisView implements WorldView<SQLException> {
 
     /** Without a cursor the driver holds all rows of a statement: some 10 MB of streets, 100 MB at worst. */
-    static final int MOST_ROWS = 50_000;
+    static final int MAX_ROWS = 50_000;
 
     private static final int FETCHED_ROWS = 10_000;
     private static final int LARGE_AT_A_TIME = 32;
@@ -57,30 +57,30 @@ final class PostgisView implements WorldView<SQLException> {
 
     private final Connection connection;
     private final Deadline deadline;
-    private final int mostRows;
+    private final int maxRows;
     private final Set<EntityId> large = new LinkedHashSet<>();
     private long version = UNKNOWN;
     private @Nullable Ahead ahead;
 
-    private PostgisView(Connection connection, Deadline deadline, int mostRows) {
+    private PostgisView(Connection connection, Deadline deadline, int maxRows) {
         this.connection = connection;
         this.deadline = deadline;
-        this.mostRows = mostRows;
+        this.maxRows = maxRows;
     }
 
     /**
      * Runs a search in one version of the world.
      *
      * @param connection in auto-commit mode and at REPEATABLE READ; may be in a transaction afterwards
-     * @param mostRows of a statement without a cursor
+     * @param maxRows of a statement without a cursor
      */
-    static Resolution resolve(NeighborhoodSearch search, Connection connection, Deadline deadline, int mostRows)
+    static Resolution resolve(NeighborhoodSearch search, Connection connection, Deadline deadline, int maxRows)
             throws SQLException, UnresolvableException {
         try {
-            return search.in(new PostgisView(connection, deadline, mostRows));
+            return search.in(new PostgisView(connection, deadline, maxRows));
         } catch (TransactionNeeded e) {
             connection.setAutoCommit(false);
-            return search.in(new PostgisView(connection, deadline, mostRows));
+            return search.in(new PostgisView(connection, deadline, maxRows));
         }
     }
 
@@ -177,7 +177,7 @@ final class PostgisView implements WorldView<SQLException> {
             if (cursor) {
                 statement.setFetchSize(FETCHED_ROWS);
             } else {
-                statement.setMaxRows(mostRows + 1);
+                statement.setMaxRows(maxRows + 1);
             }
             try (ResultSet rows = statement.executeQuery()) {
                 if (!cursor) {
@@ -197,7 +197,7 @@ final class PostgisView implements WorldView<SQLException> {
     }
 
     private void requireWhole(ResultSet rows) throws SQLException {
-        if (rows.absolute(mostRows + 1)) {
+        if (rows.absolute(maxRows + 1)) {
             throw new TransactionNeeded();
         }
         rows.beforeFirst();

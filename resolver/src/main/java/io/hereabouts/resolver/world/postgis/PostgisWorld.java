@@ -75,7 +75,7 @@ public final class PostgisWorld implements WorldModel {
         NeighborhoodSearch search = new NeighborhoodSearch(descriptor, unknown, limits, deadline);
         try {
             return transactions.readOnce(
-                    connection -> PostgisView.resolve(search, connection, deadline, PostgisView.MOST_ROWS));
+                    connection -> PostgisView.resolve(search, connection, deadline, PostgisView.MAX_ROWS));
         } catch (StatementTimeoutException e) {
             throw UnresolvableException.tooSlow(limits);
         }
@@ -206,12 +206,12 @@ public final class PostgisWorld implements WorldModel {
     }
 
     /**
-     * Compares a copy of the entities' ids and categories with the world, and tells it the differences. Needs the right
+     * Reconciles a replica of the entities' ids and categories with the world. Needs the right
      * to make temporary tables.
      */
-    public void correct(EntityReplica copy) throws WorldUnavailableException {
+    public void reconcile(EntityReplica replica) throws WorldUnavailableException {
         plain(() -> transactions.write(connection -> {
-            new ReplicaReconciler(connection).run(copy);
+            new ReplicaReconciler(connection).run(replica);
             return true;
         }));
     }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a copy of ids and categories with the world. That happens in a temporary table of the database, so this
+ * Reconciles a replica of ids and categories with the world. That happens in a temporary table of the database, so this
  * process holds only some thousand records at a time. For one thread.
  */
 final class ReplicaReconciler implements EntityReplica.Records {
@@ -49,12 +49,12 @@ final class ReplicaReconciler implements EntityReplica.Records {
         }
     }
 
-    void run(EntityReplica copy) throws SQLException {
+    void run(EntityReplica replica) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(TABLE);
         }
         try {
-            copy.read(this);
+            replica.read(this);
         } catch (Failure e) {
             throw e.reason;
         }
@@ -63,22 +63,22 @@ final class ReplicaReconciler implements EntityReplica.Records {
             statement.setFetchSize(FETCH);
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
-                    tell(copy, rows);
+                    applyDifference(replica, rows);
                 }
             }
         }
     }
 
-    private static void tell(EntityReplica copy, ResultSet row) throws SQLException {
+    private static void applyDifference(EntityReplica replica, ResultSet row) throws SQLException {
         String id = row.getString(1);
         if (id == null) {
-            copy.delete(EntityId.of(row.getString(3)));
+            replica.delete(EntityId.of(row.getString(3)));
             return;
         }
         var paths = PostgisWorld.categories(row.getArray(2));
         // whoever writes SQL may have put them in another order, or twice
         if (!paths.stream().map(c -> c.path()).collect(Collectors.joining("\n")).equals(row.getString(4))) {
-            copy.upsert(EntityId.of(id), paths);
+            replica.upsert(EntityId.of(id), paths);
         }
     }
 

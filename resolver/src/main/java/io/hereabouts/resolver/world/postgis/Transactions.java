@@ -13,7 +13,7 @@ import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 
 /**
- * Runs work in transactions on pooled connections, and repeats it where that can help. So work must have no effects
+ * Runs work in transactions on pooled connections, and retries it where that can help. So work must have no effects
  * outside the database. Thread-safe.
  */
 final class Transactions implements AutoCloseable {
@@ -155,13 +155,13 @@ final class Transactions implements AutoCloseable {
                     }
                     case UNAVAILABLE -> throw unavailable("no connection", e);
                     case TIMED_OUT -> throw new StatementTimeoutException(e);
-                    default -> throw hopeless(e);
+                    default -> throw unrecoverable(e);
                 }
             }
         }
     }
 
-    private RuntimeException hopeless(SQLException e) throws WorldUnavailableException {
+    private RuntimeException unrecoverable(SQLException e) throws WorldUnavailableException {
         if (pool.isClosed() || e.getCause() instanceof InterruptedException) {
             throw unavailable("interrupted", e);
         }

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hears when the world has a new version. It has a connection of its own, which the first wait opens, because a pooled
- * one would be missing in the pool for as long as somebody waits. What it hears is only a reason to look early: a
- * notification that is lost with a connection costs nothing but time.
+ * Listens (PostgreSQL LISTEN) for new versions of the world. It has a connection of its own, which the first wait
+ * opens, because a pooled one would be missing in the pool for as long as somebody waits. A notification is only a
+ * reason to poll early: one that is lost with a connection costs nothing but time.
  *
  * <p>Thread-safe. One thread listens; others that wait meanwhile wake when it does.
  */
@@ -29,7 +29,7 @@ final class VersionListener implements AutoCloseable {
     private final ReentrantLock listening = new ReentrantLock(true);
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Connection connection;
-    private boolean deaf;
+    private boolean failureLogged;
 
     VersionListener(PostgisConnection target) {
         this.target = target;
@@ -53,20 +53,20 @@ final class VersionListener implements AutoCloseable {
             Connection current = connection;
             if (current == null) {
                 connect();
-            } else if (!hears(current, nanos) && !current.isValid(1)) {
+            } else if (!awaitNotification(current, nanos) && !current.isValid(1)) {
                 disconnect();
             }
         } catch (SQLException e) {
-            if (!deaf && !isClosed()) {
-                LOG.info("cannot listen to {}, looking once a second: {}", target, e.getMessage());
-                deaf = true;
+            if (!failureLogged && !isClosed()) {
+                LOG.info("Failed to listen to {}; polling once a second: {}", target, e.getMessage());
+                failureLogged = true;
             }
             disconnect();
             closed.await(nanos, TimeUnit.NANOSECONDS);
         }
     }
 
-    private static boolean hears(Connection current, long nanos) throws SQLException {
+    private static boolean awaitNotification(Connection current, long nanos) throws SQLException {
         int millis = (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos));
         PGNotification[] heard = current.unwrap(PGConnection.class).getNotifications(millis);
         return heard != null && heard.length > 0;
@@ -85,7 +85,7 @@ final class VersionListener implements AutoCloseable {
         try (Statement statement = made.createStatement()) {
             statement.execute("LISTEN hereabouts_world");
         }
-        deaf = false;
+        failureLogged = false;
         if (isClosed()) {
             disconnect();
         }
@@ -98,7 +98,7 @@ final class VersionListener implements AutoCloseable {
             try {
                 old.abort(Runnable::run);
             } catch (SQLException e) {
-                LOG.debug("connection to {} is gone already", target, e);
+                LOG.debug("Connection to {} is already closed", target, e);
             }
         }
     }

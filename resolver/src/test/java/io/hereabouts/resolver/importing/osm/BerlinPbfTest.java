@@ -36,9 +36,9 @@ final class BerlinPbfTest {
     void shouldReadWhatOsmiumReads() throws Exception {
         Optional<Path> data = RealCity.data();
         assumeTrue(data.isPresent(), "real city data");
-        Path folder = data.get().resolve("world");
-        ReadFile ours = ReadFile.of(new OsmPbfFile(folder.resolve("berlin-inner.osm.pbf"), OSM));
-        ReadFile osmium = ReadFile.of(new GeoJsonFile(folder.resolve("berlin-inner.geojson.gz"), OSM));
+        Path directory = data.get().resolve("world");
+        ReadFile ours = ReadFile.of(new OsmPbfFile(directory.resolve("berlin-inner.osm.pbf"), OSM));
+        ReadFile osmium = ReadFile.of(new GeoJsonFile(directory.resolve("berlin-inner.geojson.gz"), OSM));
 
         Map<String, PhysicalEntity> expected = new TreeMap<>();
         // the letter a sorts first: of a closed way that osmium gives as a line and as an area the area counts

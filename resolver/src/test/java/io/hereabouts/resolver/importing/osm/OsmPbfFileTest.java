@@ -62,13 +62,13 @@ final class OsmPbfFileTest {
     };
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path file = Path.of("");
 
     @BeforeEach
     void name() {
-        file = folder.resolve("town.osm.pbf");
+        file = directory.resolve("town.osm.pbf");
     }
 
     @ParameterizedTest
@@ -112,7 +112,7 @@ final class OsmPbfFileTest {
         "building=no amenity=bench, Polygon",
         "building=no aeroway=runway, LineString"
     })
-    void shouldTellAClosedWayIsALineOrAnAreaByItsTags(String tags, String type) throws Exception {
+    void shouldDecideWhetherAClosedWayIsALineOrAnAreaByItsTags(String tags, String type) throws Exception {
         try (TestPbf pbf = TestPbf.create(file)) {
             pbf.denseNodes(SQUARES).ways("1 1,2,3,4,1 " + tags, "2 1,2,3 " + tags, "3 1,2,1 " + tags);
         }
@@ -238,7 +238,7 @@ final class OsmPbfFileTest {
     }
 
     @Test
-    void shouldTellHowFarItIs() throws Exception {
+    void shouldReportHowFarItIs() throws Exception {
         town().close();
         List<Double> progress = new ArrayList<>();
         try (FeatureReader reader = new OsmPbfFile(file, OSM).open((bytes, of) -> progress.add(bytes / (double) of))) {

@@ -13,7 +13,7 @@ class ChangeSetAssemblerTest {
     private final ChangeSetAssembler assembly = new ChangeSetAssembler();
 
     @Test
-    void shouldHandOutNothingBeforeItIsComplete() {
+    void shouldEmitNothingBeforeItIsComplete() {
         add(5, 2, "a");
         assertThat(assembly.next(5)).isNull();
 
@@ -28,7 +28,7 @@ class ChangeSetAssemblerTest {
 
     /** An earlier one may still come from another partition. */
     @Test
-    void shouldHandOutNothingThatWasNotKnownWhenTheEndsWereAskedFor() {
+    void shouldEmitNothingThatWasNotKnownWhenTheEndsWereAskedFor() {
         add(9, 1, "late");
         assertThat(assembly.last()).isEqualTo(9);
         add(5, 1, "a");
@@ -41,7 +41,7 @@ class ChangeSetAssemblerTest {
     }
 
     @Test
-    void shouldHandOutWhatIsLeftOfOneBeforeTheKnownOne() {
+    void shouldEmitWhatIsLeftOfOneBeforeTheKnownOne() {
         add(5, 3, "a");
         add(9, 2, "b");
 

@@ -50,7 +50,7 @@ final class ConcurrentWritersIT extends PostgisWorldFixture {
     }
 
     @Test
-    void shouldTellEveryChangeOnceInCommitOrder() throws Exception {
+    void shouldReportEveryChangeOnceInCommitOrder() throws Exception {
         Map<Long, Set<String>> written = new ConcurrentSkipListMap<>();
         List<Future<?>> writers = new ArrayList<>();
         for (int i = 0; i < FOREIGN; i++) {

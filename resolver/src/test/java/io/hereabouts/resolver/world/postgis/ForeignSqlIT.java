@@ -27,7 +27,7 @@ final class ForeignSqlIT extends PostgisWorldFixture {
     private static final String INSERT = "INSERT INTO hereabouts.entity (id, geom, categories) VALUES ";
 
     @Test
-    void shouldTellAnInsert() throws Exception {
+    void shouldReportAnInsert() throws Exception {
         database.sql(INSERT + point("a", 10, "road/a") + ", " + point("b", 20, "zone"));
 
         WorldChange change = only(0);
@@ -43,7 +43,7 @@ final class ForeignSqlIT extends PostgisWorldFixture {
     }
 
     @Test
-    void shouldTellWhereAnEntityWasAndWhereItIs() throws Exception {
+    void shouldReportWhereAnEntityWasAndWhereItIs() throws Exception {
         database.sql(INSERT + point("a", 10, "road/a") + ", " + point("b", 40, "road/a"));
         database.sql("UPDATE hereabouts.entity SET geom = ST_Point(20, 20, 4326) WHERE id = 'a'");
 
@@ -58,7 +58,7 @@ final class ForeignSqlIT extends PostgisWorldFixture {
     }
 
     @Test
-    void shouldTellWhatAnEntityWasAndWhatItIs() throws Exception {
+    void shouldReportWhatAnEntityWasAndWhatItIs() throws Exception {
         database.sql(INSERT + point("a", 10, "road/a"));
         database.sql("UPDATE hereabouts.entity SET categories = '{zone,zone/b}', version = 77");
 
@@ -98,7 +98,7 @@ final class ForeignSqlIT extends PostgisWorldFixture {
     }
 
     @Test
-    void shouldTellANewIdAsADeleteAndAnInsert() throws Exception {
+    void shouldReportANewIdAsADeleteAndAnInsert() throws Exception {
         database.sql(INSERT + point("a", 10, "road/a"));
         database.sql("UPDATE hereabouts.entity SET id = 'b'");
 
@@ -110,7 +110,7 @@ final class ForeignSqlIT extends PostgisWorldFixture {
     }
 
     @Test
-    void shouldTellADelete() throws Exception {
+    void shouldReportADelete() throws Exception {
         database.sql(INSERT + point("a", 10, "road/a") + ", " + point("b", 20, "zone"));
         database.sql("DELETE FROM hereabouts.entity WHERE id = 'a'");
 
@@ -122,7 +122,7 @@ final class ForeignSqlIT extends PostgisWorldFixture {
     }
 
     @Test
-    void shouldTellACopy() throws Exception {
+    void shouldReportACopy() throws Exception {
         StringBuilder rows = new StringBuilder();
         for (int i = 0; i < 3000; i++) {
             rows.append("k").append(i).append("\tSRID=4326;POINT(10 10)\t{kiosk}\n");
@@ -145,7 +145,7 @@ final class ForeignSqlIT extends PostgisWorldFixture {
     }
 
     @Test
-    void shouldTellThatATruncateTouchesEverything() throws Exception {
+    void shouldReportThatATruncateTouchesEverything() throws Exception {
         database.sql(INSERT + point("a", 10, "road/a"));
         database.sql("TRUNCATE hereabouts.entity");
         database.sql(INSERT + point("b", 10, "road/a"));
@@ -233,7 +233,7 @@ final class ForeignSqlIT extends PostgisWorldFixture {
     }
 
     @Test
-    void shouldSayThatEverythingMayHaveChangedWhenTheVersionIsSetByHand() throws Exception {
+    void shouldReportThatEverythingMayHaveChangedWhenTheVersionIsSetByHand() throws Exception {
         database.sql(INSERT + point("a", 10, "road/a"));
         database.sql("UPDATE hereabouts.world SET version = 9");
         database.sql(INSERT + point("b", 10, "road/a"));

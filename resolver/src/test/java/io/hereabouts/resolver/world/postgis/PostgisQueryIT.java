@@ -99,7 +99,7 @@ final class PostgisQueryIT {
                 "SELECT id, geom FROM lost; DROP TABLE lost | the query failed: ERROR: syntax error",
                 "SELECT 1) AS s; DELETE FROM lost; SELECT * FROM (SELECT * FROM lost | read-only transaction",
             })
-    void shouldSayWhatIsWrongWithAQuery(String sql, String problem) {
+    void shouldReportWhatIsWrongWithAQuery(String sql, String problem) {
         assertThatThrownBy(() -> read(sql))
                 .isInstanceOf(IOException.class)
                 .isNotInstanceOf(SourceUnavailableException.class)
@@ -120,7 +120,7 @@ final class PostgisQueryIT {
     }
 
     @Test
-    void shouldTellAServerThatIsNotThereFromABadQuery() {
+    void shouldDistinguishAServerThatIsNotThereFromABadQuery() {
         PostgisQuery query = new PostgisQuery(connection("jdbc:postgresql://127.0.0.1:1/x"), "SELECT 1", "geom", RULES);
         assertThatThrownBy(query::open)
                 .isInstanceOf(SourceUnavailableException.class)

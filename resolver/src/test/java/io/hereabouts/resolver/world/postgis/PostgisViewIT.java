@@ -95,7 +95,7 @@ final class PostgisViewIT {
         assertThat(resolution.stages()).hasSize(2).allMatch(stage -> stage.size() == 3);
     }
 
-    private Resolution resolve(String stages, int mostRows, Callable<?> beforeEachStatement) throws Exception {
+    private Resolution resolve(String stages, int maxRows, Callable<?> beforeEachStatement) throws Exception {
         Connection watched = (Connection) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("prepareStatement")) {
@@ -109,7 +109,7 @@ final class PostgisViewIT {
         Deadline deadline = new Deadline(ResolutionLimits.DEFAULT, System::nanoTime);
         NeighborhoodSearch search =
                 new NeighborhoodSearch(descriptor, UnknownReferences.REFUSE, ResolutionLimits.DEFAULT, deadline);
-        return PostgisView.resolve(search, watched, deadline, mostRows);
+        return PostgisView.resolve(search, watched, deadline, maxRows);
     }
 
     private long put(int count, String category, Geometry geometry) throws Exception {

@@ -54,7 +54,7 @@ final class PostgisWorldChangesIT extends WorldChangesContract {
     }
 
     @Test
-    void shouldHearOfEachVersionAtOnce() throws Exception {
+    void shouldBeNotifiedOfEachVersionAtOnce() throws Exception {
         try (PostgisWorld world = PostgisWorlds.open()) {
             hearsAtOnce(world);
         }
@@ -88,7 +88,7 @@ final class PostgisWorldChangesIT extends WorldChangesContract {
     }
 
     @Test
-    void shouldFindAChangeThatItDidNotHearOf() throws Exception {
+    void shouldFindAChangeWhoseNotificationWasLost() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         try (PostgisWorld world = PostgisWorlds.open(database, ResolutionLimits.DEFAULT)) {
             String silenced =
@@ -138,7 +138,7 @@ final class PostgisWorldChangesIT extends WorldChangesContract {
     }
 
     @Test
-    void shouldTellWhatHappenedWhileTheDatabaseWasAway() throws Exception {
+    void shouldReportWhatHappenedWhileTheDatabaseWasAway() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         try (FaultProxy proxy = FaultProxy.to(database.host(), database.port());
                 PostgisWorld writer = PostgisWorlds.open(database, ResolutionLimits.DEFAULT);

@@ -71,7 +71,7 @@ final class PostgisWorldIT extends WorldModelContract {
     }
 
     @Test
-    void shouldTellOutageFromBadDescriptorAndRecover() throws Exception {
+    void shouldDistinguishOutageFromBadDescriptorAndRecover() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         try (FaultProxy proxy = FaultProxy.to(database.host(), database.port())) {
             PostgisConnection connection = through(proxy, database, 2);

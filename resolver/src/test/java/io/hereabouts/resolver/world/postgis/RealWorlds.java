@@ -51,11 +51,11 @@ final class RealWorlds implements AutoCloseable {
         }
     }
 
-    /** @param folder what the files of the manifest are relative to */
-    static RealWorlds of(String manifest, Path folder) throws Exception {
+    /** @param directory what the files of the manifest are relative to */
+    static RealWorlds of(String manifest, Path directory) throws Exception {
         long begin = System.nanoTime();
         List<PhysicalEntity> read = new ArrayList<>();
-        for (WorldFile file : WorldManifest.parse(manifest, folder)) {
+        for (WorldFile file : WorldManifest.parse(manifest, directory)) {
             read(file, read);
         }
         report("files read", read.size(), begin);
