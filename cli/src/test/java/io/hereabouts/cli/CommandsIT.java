@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.hereabouts.bridge.access.PasswordHash;
+import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;

@@ -1,7 +1,14 @@
 package io.hereabouts.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.ANONYMOUS_CLASSES;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.ENUMS;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noConstructors;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -60,13 +67,27 @@ class DependencyRulesTest {
             .resideInAnyPackage("com.hivemq.extension..", "com.hivemq.embedded..", "com.hivemq.configuration..");
 
     @ArchTest
-    static final ArchRule onlyKafkaPackagesAndTheRouterSeeKafka = noClasses()
+    static final ArchRule onlyOnePackageSeesTheInternalsOfTheBroker = noClasses()
             .that()
-            .resideOutsideOfPackages(
-                    "..kafka..", "io.hereabouts.router..", "io.hereabouts.perf..", "org.apache.kafka..")
+            .resideOutsideOfPackage("io.hereabouts.bridge.hivemq.internal")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("org.apache.kafka..", "kafka..");
+            .dependOnClassesThat(resideInAPackage("com.hivemq..")
+                    .and(resideOutsideOfPackages(
+                            "com.hivemq.extension.sdk..", "com.hivemq.embedded", "com.hivemq.client..")));
+
+    @ArchTest
+    static final ArchRule packagesHaveNoCycles =
+            slices().matching("io.hereabouts.(**)").should().beFreeOfCycles();
+
+    /** Anonymous classes and enums have parameters that the compiler adds. */
+    @ArchTest
+    static final ArchRule constructorsOfTheEdgeHaveAtMostSixParameters = noConstructors()
+            .that()
+            .areDeclaredInClassesThat(resideInAPackage("io.hereabouts.bridge..")
+                    .and(not(ANONYMOUS_CLASSES))
+                    .and(not(ENUMS)))
+            .should()
+            .haveRawParameterTypes(describe("more than six", types -> types.size() > 6));
 
     /** The harness measures against SQL of its own, on a database of its own. */
     @ArchTest

@@ -1,8 +1,8 @@
 package io.hereabouts.launcher;
 
-import io.hereabouts.bridge.ClientLookup;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.EdgeIds;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.router.Routers;
@@ -136,7 +136,7 @@ public final class Component implements AutoCloseable {
     }
 
     private void edge(Wiring wiring) throws Exception {
-        Edge edge = started.add(Edge.launch(wiring.edge(EdgeIds.of(settings, settings.data())), endpoint.metrics()));
+        Edge edge = started.add(Edge.launch(wiring.edge(EdgeConfig.id(settings, settings.data())), endpoint.metrics()));
         health.watch(kind.toString(), edge);
         endpoint.lookUp(ClientLookup.PATH, edge.clients(settings.router().edgeTimeout()));
         mqttPorts = edge.ports();

@@ -1,8 +1,8 @@
 package io.hereabouts.launcher;
 
-import io.hereabouts.bridge.ClientLookup;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.EdgeIds;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -60,7 +60,7 @@ public final class EmbeddedStack implements AutoCloseable {
                 return router;
             });
             this.edge = started.add(
-                    step("edge", () -> Edge.launch(wiring.edge(EdgeIds.of(settings, settings.data())), metrics)));
+                    step("edge", () -> Edge.launch(wiring.edge(EdgeConfig.id(settings, settings.data())), metrics)));
             health.watch("edge", edge);
         } catch (StartException e) {
             started.close();

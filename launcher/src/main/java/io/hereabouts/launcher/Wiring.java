@@ -1,6 +1,6 @@
 package io.hereabouts.launcher;
 
-import io.hereabouts.bridge.EdgeConfig;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.resolver.world.ResolutionLimits;

@@ -1,13 +1,14 @@
 package io.hereabouts.launcher;
 
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.EdgeConfig;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.UnaryOperator;
 
 /** The Kafka topics, a resolver of a city and two edges in this process: everything but the routers. */
 final class CityEdges implements AutoCloseable {
@@ -18,7 +19,8 @@ final class CityEdges implements AutoCloseable {
     private final Edge east;
     private final Edge west;
 
-    private CityEdges(KafkaConnection kafka, SeededCity city, EdgeConfig.Limits limits, MeterRegistry metrics)
+    private CityEdges(
+            KafkaConnection kafka, SeededCity city, UnaryOperator<EdgeConfig.Builder> limits, MeterRegistry metrics)
             throws Exception {
         try {
             started.add(CityResolver.start(kafka.bootstrapServers(), city, metrics));
@@ -31,16 +33,17 @@ final class CityEdges implements AutoCloseable {
     }
 
     /** Returns when all of it runs. */
-    static CityEdges start(String kafka, SeededCity city, EdgeConfig.Limits limits, MeterRegistry metrics)
+    static CityEdges start(
+            String kafka, SeededCity city, UnaryOperator<EdgeConfig.Builder> limits, MeterRegistry metrics)
             throws Exception {
         return new CityEdges(KafkaConnection.to(kafka), city, limits, metrics);
     }
 
-    private static Edge edge(String id, KafkaConnection kafka, EdgeConfig.Limits limits, MeterRegistry metrics) {
+    private static Edge edge(
+            String id, KafkaConnection kafka, UnaryOperator<EdgeConfig.Builder> limits, MeterRegistry metrics) {
         return Edge.launch(
-                EdgeConfig.builder(EdgeId.of(id), kafka, TOPICS)
+                limits.apply(EdgeConfig.builder(EdgeId.of(id), kafka, TOPICS))
                         .listen("127.0.0.1", 0)
-                        .limits(limits)
                         .build(),
                 metrics);
     }

@@ -2,7 +2,6 @@ package io.hereabouts.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.EdgeConfig;
 import io.hereabouts.launcher.expansion.PartitionExpansion;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +39,7 @@ class DeliveryAccountingIT {
 
     @Test
     void shouldLoseNothingAndKeepTheOrderDuringPartitionExpansion() throws Exception {
-        try (SplitStack stack = SplitStack.start(city, directory, EdgeConfig.Limits.DEFAULT, metrics);
+        try (SplitStack stack = SplitStack.start(city, directory, UnaryOperator.identity(), metrics);
                 CityLoad load = load(stack)) {
             LoadRun run = load.begin(OFFERED_PER_SECOND);
             try {

@@ -2,8 +2,8 @@ package io.hereabouts.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.kafka.Explanation;
-import io.hereabouts.bridge.kafka.Explanation.Step;
+import io.hereabouts.bridge.diagnostics.Explanation;
+import io.hereabouts.bridge.diagnostics.Explanation.Step;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;

@@ -3,7 +3,6 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.bridge.EdgeConfig;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.city.SeededCity;
@@ -16,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,7 +68,7 @@ class FailoverIT {
             Collections.reverse(faults);
         }
         try (RestartableKafka kafka = new RestartableKafka(directory.resolve("kafka"), ROUTERS);
-                CityEdges edges = CityEdges.start(kafka.bootstrapServers(), city, EdgeConfig.Limits.DEFAULT, metrics);
+                CityEdges edges = CityEdges.start(kafka.bootstrapServers(), city, UnaryOperator.identity(), metrics);
                 RouterFleet routers = RouterFleet.start(kafka.proxies(), settings(guarantee))) {
             int[] ports = {edges.eastPort(), edges.westPort()};
             long start = System.nanoTime();

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
-import io.hereabouts.bridge.access.PasswordHash;
+import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.launcher.device.TokenIssuer;
 import io.hereabouts.launcher.device.Trust;
 import io.hereabouts.model.entity.Category;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.kafka.Explanation;
+import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.ops.Started;

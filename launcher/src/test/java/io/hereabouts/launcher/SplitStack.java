@@ -1,6 +1,6 @@
 package io.hereabouts.launcher;
 
-import io.hereabouts.bridge.EdgeConfig;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Two edges and a resolver of a city in this process, two routers as processes of their own, 12 partitions. */
 final class SplitStack implements AutoCloseable {
@@ -21,7 +22,7 @@ final class SplitStack implements AutoCloseable {
     private final TwoRouters routers;
     private final String kafkaServers;
 
-    private SplitStack(SeededCity city, Path directory, EdgeConfig.Limits limits, MeterRegistry metrics)
+    private SplitStack(SeededCity city, Path directory, UnaryOperator<EdgeConfig.Builder> limits, MeterRegistry metrics)
             throws Exception {
         try {
             EmbeddedKafka kafka = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0));
@@ -35,7 +36,8 @@ final class SplitStack implements AutoCloseable {
     }
 
     /** Returns when all of it runs. */
-    static SplitStack start(SeededCity city, Path directory, EdgeConfig.Limits limits, MeterRegistry metrics)
+    static SplitStack start(
+            SeededCity city, Path directory, UnaryOperator<EdgeConfig.Builder> limits, MeterRegistry metrics)
             throws Exception {
         return new SplitStack(city, directory, limits, metrics);
     }

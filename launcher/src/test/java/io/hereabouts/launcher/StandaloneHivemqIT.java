@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
-import io.hereabouts.bridge.access.PasswordHash;
+import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.KafkaConnection;
@@ -98,8 +98,7 @@ class StandaloneHivemqIT {
                 assertThat(refused.reason()).contains("$: malformed JSON at line 1");
                 assertThat(inside.isConnected()).isTrue();
             }
-            assertThat(hivemq.process().output())
-                    .doesNotContain("HiveMQ's pipeline is not as", "HiveMQ's queues are not as");
+
             shouldMissNothingWhileHivemqIsStopped(hivemq, stack);
         }
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.bridge.EdgeConfig;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -31,6 +31,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,23 +45,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("chaos")
 class SubackMeansActiveIT {
 
-    private static final EdgeConfig.Limits DEFAULTS = EdgeConfig.Limits.DEFAULT;
-    private static final EdgeConfig.Limits LIMITS = new EdgeConfig.Limits(
-            Duration.ofSeconds(30),
-            Duration.ofSeconds(15),
-            DEFAULTS.retry(),
-            DEFAULTS.heartbeat(),
-            DEFAULTS.compare(),
-            DEFAULTS.window(),
-            DEFAULTS.queue(),
-            DEFAULTS.pendingBytes(),
-            DEFAULTS.backpressureBytes(),
-            DEFAULTS.qos0Bytes(),
-            DEFAULTS.maxPayloadBytes(),
-            4 << 20,
-            DEFAULTS.receiveMaximum(),
-            DEFAULTS.plainQueue(),
-            DEFAULTS.retainedBytes());
+    private static final UnaryOperator<EdgeConfig.Builder> LIMITS =
+            builder -> builder.publishTimeout(Duration.ofSeconds(30))
+                    .subscribeTimeout(Duration.ofSeconds(15))
+                    .maxPacket(4 << 20);
     private static final int SUBSCRIBERS = 4;
     private static final int ROUNDS = Integer.getInteger("hereabouts.suback.rounds", 300);
     private static final int KILLS = 1 + ROUNDS / 500;

@@ -1,7 +1,7 @@
 package io.hereabouts.launcher;
 
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.EdgeConfig;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;

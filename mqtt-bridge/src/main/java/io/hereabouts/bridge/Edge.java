@@ -1,96 +1,159 @@
 package io.hereabouts.bridge;
 
-import io.hereabouts.bridge.hivemq.EmbeddedBroker;
-import io.hereabouts.bridge.hivemq.HostBroker;
-import io.hereabouts.bridge.hivemq.SurroundingBroker;
-import io.hereabouts.bridge.kafka.Explanation;
-import io.hereabouts.bridge.loop.ClientReport;
-import io.hereabouts.bridge.loop.EdgeHealth;
-import io.hereabouts.bridge.loop.EdgeLoop;
-import io.hereabouts.bridge.loop.EdgeState;
+import io.hereabouts.bridge.cluster.ClusterMember;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.delivery.BackpressureBudget;
+import io.hereabouts.bridge.delivery.Deliveries;
+import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.diagnostics.ClientLookup;
+import io.hereabouts.bridge.diagnostics.ClientReport;
+import io.hereabouts.bridge.diagnostics.ClientReports;
+import io.hereabouts.bridge.diagnostics.Explanation;
+import io.hereabouts.bridge.hivemq.HiveMqBroker;
+import io.hereabouts.bridge.hivemq.Interceptors;
+import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
+import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
+import io.hereabouts.bridge.neighborhood.StatusTopics;
+import io.hereabouts.bridge.plain.BridgedMessages;
+import io.hereabouts.bridge.publish.PublicationWriter;
+import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.retained.RetainedPublications;
+import io.hereabouts.bridge.runtime.EdgeProducers;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.session.SessionEvents;
+import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.bridge.session.StoredClaims;
+import io.hereabouts.bridge.shared.SharedSubscriptions;
+import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.bridge.subscription.SubscriptionStore;
+import io.hereabouts.bridge.will.WillMessages;
+import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.ops.HealthCheck;
-import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
- * A running edge: an MQTT 5 broker that takes spatial publications to Kafka and brings back those that its clients'
- * neighborhoods contain. Closing it stops everything that it has started, in reverse order.
+ * A running edge: an MQTT 5 broker that takes publications about entities to Kafka, and brings back those that its
+ * clients' subscriptions match. Closing it stops everything that it has started, in reverse order. Thread-safe.
  */
 public final class Edge implements AutoCloseable, HealthCheck {
 
-    private static final Duration ANSWER = Duration.ofSeconds(5);
+    /** Puts the interceptors into a HiveMQ. */
+    private interface Host {
+        void open(EdgeRuntime runtime, Interceptors interceptors) throws InterruptedException;
+    }
 
-    private final EdgeConfig config;
-    private final HostBroker broker;
-    private final EdgeHealth health;
-    /** Visible to tests, which keep it busy. */
-    final EdgeLoop loop;
+    /** Visible to tests, which keep its thread busy. */
+    final EdgeRuntime runtime;
 
-    private final EdgeState state;
-    private final CompletableFuture<String> end;
-    private final Started started;
+    private final HiveMqBroker broker;
+    private final ClientReports clients;
 
-    Edge(
-            EdgeConfig config,
-            HostBroker broker,
-            EdgeHealth health,
-            EdgeLoop loop,
-            EdgeState state,
-            CompletableFuture<String> end,
-            Started started) {
-        this.config = config;
+    /** Constructs the features, each after those that it needs. Each registers itself with the runtime. */
+    private Edge(EdgeRuntime runtime, Host host) throws InterruptedException {
+        EdgeConfig config = runtime.config();
+        Generations initial = ClusterMember.checkTopics(config);
+        EdgeProducers producers = EdgeProducers.open(runtime, initial);
+        ClusterMember member = ClusterMember.join(runtime, producers, initial);
+        StoredClaims claims = Sessions.recover(runtime, initial);
+        var recovered = SubscriptionStore.recover(
+                config, producers.control(), client -> config.keepsSessions() && !claims.isElsewhere(client));
+        member.leaveOnClose();
+
+        var broker = new HiveMqBroker(runtime);
+        var table = new SessionTable();
+
+        var budget = new BackpressureBudget(config.queues().backpressureBytes());
+        var writer = new PublicationWriter(
+                producers,
+                config.topics().at(initial.published()),
+                config.publish().qos0Bytes());
+        var store = new SubscriptionStore(runtime, producers, initial, recovered);
+        var subscriptions = store.subscriptions();
+        var generations = member.followGenerations(initial, writer, subscriptions);
+        var statuses = new StatusTopics(runtime, subscriptions, broker::sendStatus);
+        var shared = new SharedSubscriptions(runtime, table, store, writer, budget);
+        var deliveries = new Deliveries(runtime, broker, budget, shared);
+        var retained =
+                new RetainedPublications(runtime, producers, writer, generations, subscriptions, deliveries.queues());
+        var bridged = BridgedMessages.start(runtime, producers, writer, broker);
+        var security = new Security(runtime, subscriptions, generations);
+        var publishing =
+                new Publishing(runtime, producers.kafkaDown(), writer, retained.sink(), bridged, security::isKnown);
+        var wills = new WillMessages(runtime, producers, publishing);
+
+        // Subscriptions end before deliveries, so that what a member of a group leaves goes to another member.
+        var sessionEvents = new SessionEvents(table, List.of(wills, store, deliveries, statuses));
+        var subscribing = new SubscriptionService(runtime, subscriptions, List.of(statuses, retained));
+        var dispatcher = new DeliveryDispatcher(
+                runtime, table, subscriptions, statuses, deliveries.queues(), List.of(retained, shared));
+
+        var sessions = new Sessions(runtime, producers, broker, security.audit(), claims, sessionEvents);
+        claims.elsewhere().forEach(publishing.pubrecs()::forget);
+        sessions.reconcile(subscriptions, subscribing, statuses);
+        retained.start(dispatcher.consume(!recovered.kept().isEmpty()));
+
+        host.open(
+                runtime,
+                new Interceptors(
+                        runtime,
+                        broker,
+                        security,
+                        sessions,
+                        new Interceptors.ForPublishers(publishing, wills),
+                        new Interceptors.ForSubscribers(subscribing, statuses, deliveries)));
+        runtime.start();
+
+        this.runtime = runtime;
         this.broker = broker;
-        this.health = health;
-        this.loop = loop;
-        this.state = state;
-        this.end = end;
-        this.started = started;
-        // not on the thread that noticed the loss: close() stops that one, too
-        var unused = end.thenRunAsync(this::close, task -> new Thread(task, "hereabouts-edge-end").start());
+        this.clients = new ClientReports(runtime.loop(), table, subscriptions, deliveries);
     }
 
     /**
      * Starts an edge with a broker of its own; it listens when this returns.
      *
      * @throws IllegalStateException saying what is wrong: Kafka topics that are missing or have other partitions than
-     *     configured, an address in use
+     *     configured, an address in use, an unsupported HiveMQ version
      */
     public static Edge launch(EdgeConfig config, MeterRegistry registry) {
-        return start(config, registry, bridge -> EmbeddedBroker.start(EdgeBroker.settings(config), bridge));
+        return start(config, registry, EmbeddedBroker::launch);
     }
 
     /**
-     * Starts an edge in the HiveMQ that loads it, whose configuration decides where it listens; to be called in
-     * an {@code extensionStart} only.
+     * Starts an edge in the HiveMQ that loads it, whose configuration decides where it listens; to be called in an
+     * {@code extensionStart} only.
      *
      * @param admitsAll where there is no security file: whether the edge lets every client in; if not, another
      *     extension has to
      * @throws IllegalStateException as {@link #launch} does
      */
     public static Edge enter(EdgeConfig config, boolean admitsAll, MeterRegistry registry) {
-        return start(config, registry, bridge -> SurroundingBroker.enter(bridge, admitsAll));
+        Interceptors.Admitting admitting = admitsAll ? Interceptors.Admitting.EDGE : Interceptors.Admitting.OTHERS;
+        return start(config, registry, (runtime, interceptors) -> interceptors.register(admitting));
     }
 
-    private static Edge start(EdgeConfig config, MeterRegistry registry, EdgeStart.Host host) {
-        Started started = new Started();
+    private static Edge start(EdgeConfig config, MeterRegistry registry, Host host) {
+        HiveMqInternals.requireSupportedVersion();
+        EdgeRuntime runtime = new EdgeRuntime(config, registry, Clock.systemUTC());
         try {
-            return new EdgeStart(config, registry, started).run(host);
+            Edge edge = new Edge(runtime, host);
+            // not on the thread that noticed the loss: close() stops that one, too
+            runtime.end().thenRunAsync(edge::close, task -> new Thread(task, "hereabouts-edge-end").start());
+            return edge;
         } catch (InterruptedException e) {
-            started.close();
+            runtime.close();
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while starting edge " + config.edge(), e);
+            throw new IllegalStateException("Interrupted while starting edge " + config.edge(), e);
         } catch (RuntimeException e) {
-            started.close();
+            runtime.close();
             throw e;
         }
     }
@@ -105,30 +168,20 @@ public final class Edge implements AutoCloseable, HealthCheck {
         return broker.ports();
     }
 
-    /**
-     * What is known of a client; empty if it is not connected here and has nothing subscribed.
-     *
-     * @throws IllegalStateException if the edge's thread does not answer within {@link #ANSWER}
-     */
+    /** See {@link ClientReports#of}. */
     public Optional<ClientReport> client(String client) {
-        try {
-            return CompletableFuture.supplyAsync(() -> state.report(client), loop)
-                    .get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            throw new IllegalStateException("the edge does not say what it knows of a client", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while asking the edge", e);
-        }
+        return clients.of(client);
     }
 
     /**
      * What answers questions about its clients over HTTP.
      *
-     * @param edgeTimeout after how long without a heartbeat routers take an edge for silent
+     * @param edgeTimeout after how long without a heartbeat routers consider an edge dead
      */
     public ClientLookup clients(Duration edgeTimeout) {
-        return new ClientLookup(this, new Explanation.Stack(config.kafka(), config.topics(), edgeTimeout));
+        return new ClientLookup(
+                clients,
+                new Explanation.Stack(runtime.config().kafka(), runtime.config().topics(), edgeTimeout));
     }
 
     /**
@@ -136,24 +189,24 @@ public final class Edge implements AutoCloseable, HealthCheck {
      * only installed in has to be stopped by the caller.
      */
     public CompletionStage<String> end() {
-        return end.minimalCompletionStage();
+        return runtime.end();
     }
 
-    /** Dead if one of its threads has ended or it has lost its lease. */
+    /** Dead if one of its threads has died or it has lost its lease. */
     @Override
     public Optional<String> dead() {
-        return health.dead();
+        return runtime.dead();
     }
 
     /** Not ready while Kafka does not answer, its lease is not in Kafka, or clients cannot connect. */
     @Override
     public List<String> notReady() {
-        return health.notReady();
+        return runtime.notReady();
     }
 
     /** Stops the broker if it is the edge's own, withdraws what the edge asked for in Kafka, and stops. */
     @Override
     public void close() {
-        started.close();
+        runtime.close();
     }
 }

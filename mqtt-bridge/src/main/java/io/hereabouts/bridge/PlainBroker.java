@@ -1,19 +1,19 @@
 package io.hereabouts.bridge;
 
-import io.hereabouts.bridge.EdgeConfig.Limits;
-import io.hereabouts.bridge.hivemq.HiveMq;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** An edge's HiveMQ with the edge's configuration but without the bridge, as the baseline for measurements. */
 public final class PlainBroker implements AutoCloseable {
 
-    private final HiveMq hivemq;
+    private final EmbeddedBroker hivemq;
 
-    private PlainBroker(HiveMq hivemq) {
+    private PlainBroker(EmbeddedBroker hivemq) {
         this.hivemq = hivemq;
     }
 
@@ -25,21 +25,13 @@ public final class PlainBroker implements AutoCloseable {
      * @throws IllegalStateException if it does not start
      */
     public static PlainBroker launch(String host, int port, Optional<Path> sessions) throws InterruptedException {
-        Limits limits = Limits.DEFAULT;
-        try {
-            return new PlainBroker(HiveMq.start(
-                    new HiveMq.Settings(
-                            sessions.isPresent() ? sessions.get() : Files.createTempDirectory("hereabouts-plain-"),
-                            sessions.isEmpty(),
-                            Listeners.tcp(host, port),
-                            limits.maxPacket(),
-                            limits.receiveMaximum(),
-                            limits.queueLimit(sessions.isPresent()),
-                            /* discardsOldest= */ false),
-                    Optional.empty()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        // Kafka is never contacted
+        EdgeConfig config = EdgeConfig.builder(
+                        EdgeId.of("plain"), KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
+                .listen(host, port)
+                .sessions(sessions)
+                .build();
+        return new PlainBroker(EmbeddedBroker.start(EmbeddedBroker.Settings.of(config), Optional.empty()));
     }
 
     @Override

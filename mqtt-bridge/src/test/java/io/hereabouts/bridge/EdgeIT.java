@@ -2,20 +2,21 @@ package io.hereabouts.bridge;
 
 import static io.hereabouts.bridge.EdgeStack.descriptor;
 import static io.hereabouts.bridge.EdgeStack.neighborhood;
-import static io.hereabouts.bridge.EdgeStack.property;
+import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +31,11 @@ class EdgeIT {
     void shouldTakeASpatialPublicationToKafka() throws Exception {
         try (EdgeStack stack = new EdgeStack()) {
             Edge edge = stack.edge("e1");
-            Client client = stack.client(edge, "car");
+            MqttTestClient client = stack.client(edge, "car");
 
-            client.mqtt.publish(
-                    Client.message("a/b", MqttQos.AT_LEAST_ONCE, "x", "entity", "road/1", "k", "1", "k", "2"));
+            client.blocking()
+                    .publish(MqttPackets.message(
+                            "a/b", MqttQos.AT_LEAST_ONCE, "x", "entity", "road/1", "k", "1", "k", "2"));
 
             assertThat(stack.records(stack.topics.publications())).hasSize(1);
             ConsumerRecord<byte[], byte[]> record =
@@ -72,36 +74,36 @@ class EdgeIT {
     }
 
     @Test
-    void shouldGoOnAfterAMessageThatExpiredBeforeItsClientCameBackToAcknowledgeIt() {
+    void shouldContinueAfterAnUnacknowledgedMessageExpiredWhileItsClientWasOffline() {
         try (EdgeStack stack = new EdgeStack();
                 ScriptedPipeline pipeline = stack.pipeline()) {
             pipeline.define(neighborhood(ZONE), "x");
             Edge edge = stack.edge("e");
-            Client reader = new Client(edge, "reader", /* acknowledges= */ false);
-            reader.mqtt.connectWith().sessionExpiryInterval(600).send();
+            MqttTestClient reader = MqttTestClient.builder(edge.port(), "reader")
+                    .manualAcknowledgement()
+                    .build();
+            reader.startSession(600);
             reader.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
-            Client publisher = stack.client(edge, "publisher");
-            publisher.mqtt.publish(Client.message("t", MqttQos.AT_LEAST_ONCE, "short", "entity", "x")
-                    .extend()
-                    .messageExpiryInterval(1)
-                    .build());
+            MqttTestClient publisher = stack.client(edge, "publisher");
+            publisher
+                    .blocking()
+                    .publish(MqttPackets.message("t", MqttQos.AT_LEAST_ONCE, "short", "entity", "x")
+                            .extend()
+                            .messageExpiryInterval(1)
+                            .build());
             await().untilAsserted(() -> assertThat(reader.payloads()).containsExactly("short"));
             long expired = System.nanoTime() + Duration.ofSeconds(2).toNanos();
-            reader.mqtt.disconnect();
+            reader.disconnect();
             await().until(() -> System.nanoTime() >= expired);
 
-            Client again = new Client(edge, "reader");
-            again.mqtt
-                    .connectWith()
-                    .cleanStart(false)
-                    .sessionExpiryInterval(600)
-                    .send();
+            MqttTestClient again = MqttTestClient.create(edge.port(), "reader");
+            again.resumeSession(600);
             publisher.publish("t", MqttQos.AT_LEAST_ONCE, "fresh", "entity", "x");
 
             await().untilAsserted(() -> assertThat(again.payloads()).containsExactly("fresh"));
             assertThat(stack.count("hereabouts.edge.dropped", "reason", "expired"))
                     .isEqualTo(1);
-            again.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+            again.endSession();
         }
     }
 
@@ -112,14 +114,14 @@ class EdgeIT {
                 ScriptedPipeline pipeline = stack.pipeline()) {
             pipeline.define(zone, "d/1", "d/2");
             Edge edge = stack.edge("e1");
-            Client near = stack.client(edge, "near");
-            Client plain = stack.client(edge, "plain");
+            MqttTestClient near = stack.client(edge, "near");
+            MqttTestClient plain = stack.client(edge, "plain");
             near.subscribe("a/#", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE, "neighborhood-id", "mine");
             plain.subscribe("a/+", MqttQos.AT_LEAST_ONCE);
             await().until(() -> pipeline.interests().size() == 2);
             assertThat(pipeline.interests()).contains(new Interest(zone, TopicFilter.parse("a/#"), EdgeId.of("e1")));
 
-            Client publisher = stack.client(edge, "publisher");
+            MqttTestClient publisher = stack.client(edge, "publisher");
             publisher.publish("a/b", MqttQos.AT_LEAST_ONCE, "in", "entity", "d/1", "k", "v");
             publisher.publish("a/b", MqttQos.AT_LEAST_ONCE, "out", "entity", "d/9");
             publisher.publish("c", MqttQos.AT_LEAST_ONCE, "other topic", "entity", "d/1");
@@ -128,12 +130,12 @@ class EdgeIT {
 
             await().untilAsserted(() -> assertThat(near.payloads()).contains("last"));
             assertThat(near.payloads()).containsExactly("in", "last");
-            Mqtt5Publish in = near.received.peek();
+            Mqtt5Publish in = near.received().peek();
             assertThat(in.getTopic()).hasToString("a/b");
-            assertThat(property(in, "entity")).containsExactly("d/1");
-            assertThat(property(in, "neighborhood-id")).containsExactly("mine");
-            assertThat(property(in, "publication-id")).hasSize(1);
-            assertThat(property(in, "k")).containsExactly("v");
+            assertThat(propertyValues(in, "entity")).containsExactly("d/1");
+            assertThat(propertyValues(in, "neighborhood-id")).containsExactly("mine");
+            assertThat(propertyValues(in, "publication-id")).hasSize(1);
+            assertThat(propertyValues(in, "k")).containsExactly("v");
             assertThat(in.getUserProperties().asList()).hasSize(4);
             await().untilAsserted(() ->
                     assertThat(plain.payloads()).containsExactlyInAnyOrder("in", "out", "no entity", "last"));
@@ -149,9 +151,9 @@ class EdgeIT {
             pipeline.route = false;
             pipeline.define(zone, "d/1");
             Edge edge = stack.edge("e1");
-            Client plain = stack.client(edge, "plain");
-            Client near = stack.client(edge, "near");
-            Client witness = stack.client(edge, "witness");
+            MqttTestClient plain = stack.client(edge, "plain");
+            MqttTestClient near = stack.client(edge, "near");
+            MqttTestClient witness = stack.client(edge, "witness");
             plain.subscribe("#", MqttQos.AT_LEAST_ONCE);
             near.subscribe("#", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
             witness.subscribe("$SYS/#", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
@@ -172,47 +174,47 @@ class EdgeIT {
             }
 
             await().untilAsserted(() -> {
-                assertThat(plain.received)
+                assertThat(plain.received())
                         .extracting(p -> p.getTopic().toString())
                         .contains("a/b");
-                assertThat(near.received)
+                assertThat(near.received())
                         .extracting(p -> p.getTopic().toString())
                         .contains("a/b");
-                assertThat(witness.received)
+                assertThat(witness.received())
                         .extracting(p -> p.getTopic().toString())
                         .containsExactly("$SYS/b");
             });
-            assertThat(plain.received).hasSize(1);
-            assertThat(near.received).hasSize(1);
+            assertThat(plain.received()).hasSize(1);
+            assertThat(near.received()).hasSize(1);
         }
     }
 
-    /** HiveMQ says nothing of that end. */
+    /** HiveMQ does not notify extensions when a session is ended this way. */
     @Test
     void shouldPublishAWillThatWaitsWhenItsSessionIsEnded() {
         try (EdgeStack stack = new EdgeStack()) {
-            Client client = new Client(stack.edge("e1"), "c");
-            client.mqtt
+            MqttTestClient client = MqttTestClient.create(stack.edge("e1").port(), "c");
+            client.blocking()
                     .connectWith()
                     .sessionExpiryInterval(3_600)
                     .willPublish()
                     .topic("a/b")
                     .delayInterval(3_600)
-                    .userProperties(EdgeStack.properties("entity", "d/1"))
+                    .userProperties(MqttPackets.userProperties("entity", "d/1"))
                     .applyWillPublish()
                     .send();
-            client.mqtt
+            client.blocking()
                     .disconnectWith()
                     .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                     .send();
-            EdgeStack.endSessionOnceAway("c");
+            EdgeStack.endSessionOnceOffline("c");
             await().untilAsserted(() ->
                     assertThat(stack.records(stack.topics.publications())).hasSize(1));
         }
     }
 
     @Test
-    void shouldSayWhatASubscriptionWaitsFor() {
+    void shouldReportWhatASubscriptionWaitsFor() {
         try (EdgeStack stack = new EdgeStack();
                 ScriptedPipeline pipeline = stack.pipeline()) {
             pipeline.sendApplied = false;

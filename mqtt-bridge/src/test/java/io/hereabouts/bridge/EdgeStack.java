@@ -2,21 +2,10 @@ package io.hereabouts.bridge;
 
 import static org.awaitility.Awaitility.await;
 
-import com.hivemq.client.mqtt.MqttClient;
-import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
-import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
-import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.extension.sdk.api.services.Services;
 import com.hivemq.extension.sdk.api.services.session.ClientService;
 import com.hivemq.extension.sdk.api.services.subscription.TopicSubscription;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -27,6 +16,7 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
@@ -37,19 +27,15 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /** A Kafka that all tests share, topics and edges of one test's own, and clients. */
 final class EdgeStack implements AutoCloseable {
@@ -97,124 +83,26 @@ final class EdgeStack implements AutoCloseable {
         return edge;
     }
 
-    /** An edge {@code e} that keeps its sessions in this folder, and looks every second for what a crash has left. */
-    Edge keeping(Path folder) {
-        EdgeConfig.Limits d = EdgeConfig.Limits.DEFAULT;
-        return edge("e", b -> b.sessions(Optional.of(folder.resolve("mqtt")))
-                .limits(new EdgeConfig.Limits(
-                        d.publishTimeout(),
-                        d.subscribeTimeout(),
-                        d.retry(),
-                        d.heartbeat(),
-                        Duration.ofSeconds(1),
-                        d.window(),
-                        d.queue(),
-                        d.pendingBytes(),
-                        d.backpressureBytes(),
-                        d.qos0Bytes(),
-                        d.maxPayloadBytes(),
-                        d.maxPacket(),
-                        d.receiveMaximum(),
-                        d.plainQueue(),
-                        d.retainedBytes())));
+    /**
+     * An edge {@code e} that persists its sessions in this directory, and reconciles its subscriptions every second.
+     */
+    Edge persistentEdge(Path directory) {
+        return edge("e", b -> b.sessions(Optional.of(directory.resolve("mqtt"))).reconcile(Duration.ofSeconds(1)));
     }
 
     /** Limits of an edge that waits so long for Kafka, and keeps next to nothing of QoS 0 meanwhile. */
-    static EdgeConfig.Limits waitingForKafka(Duration publishTimeout) {
-        EdgeConfig.Limits d = EdgeConfig.Limits.DEFAULT;
-        return new EdgeConfig.Limits(
-                publishTimeout,
-                d.subscribeTimeout(),
-                d.retry(),
+    static EdgeConfig.Builder waitingForKafka(EdgeConfig.Builder builder, Duration publishTimeout) {
+        return builder.publishTimeout(publishTimeout)
                 // so that nothing but a test's packets finds out that Kafka is down
-                Duration.ofMinutes(5),
-                d.compare(),
-                d.window(),
-                d.queue(),
-                d.pendingBytes(),
-                d.backpressureBytes(),
-                200,
-                d.maxPayloadBytes(),
-                4 << 20,
-                d.receiveMaximum(),
-                d.plainQueue(),
-                d.retainedBytes());
+                .heartbeat(Duration.ofMinutes(5))
+                .qos0Bytes(200)
+                .maxPacket(4 << 20);
     }
 
-    Client client(Edge edge, String id) {
-        Client client = new Client(edge, id);
-        client.mqtt.connect();
+    MqttTestClient client(Edge edge, String id) {
+        MqttTestClient client = MqttTestClient.connected(edge.port(), id);
         closers.push(client::close);
         return client;
-    }
-
-    /** A client that keeps what it gets. */
-    static final class Client implements AutoCloseable {
-        final Mqtt5BlockingClient mqtt;
-        final Mqtt5AsyncClient async;
-        final BlockingQueue<Mqtt5Publish> received = new LinkedBlockingQueue<>();
-        volatile @Nullable Throwable disconnectCause;
-
-        Client(Edge edge, String id) {
-            this(edge, id, true);
-        }
-
-        Client(Edge edge, String id, boolean acknowledges) {
-            mqtt = MqttClient.builder()
-                    .useMqttVersion5()
-                    .identifier(id)
-                    .serverHost("localhost")
-                    .serverPort(edge.port())
-                    .addDisconnectedListener(context -> disconnectCause = context.getCause())
-                    .buildBlocking();
-            async = mqtt.toAsync();
-            async.publishes(MqttGlobalPublishFilter.ALL, received::add, !acknowledges);
-        }
-
-        Mqtt5SubAck subscribe(String filter, MqttQos qos, String... properties) {
-            return mqtt.subscribe(subscribeMessage(filter, qos, properties));
-        }
-
-        static Mqtt5Subscribe subscribeMessage(String filter, MqttQos qos, String... properties) {
-            return Mqtt5Subscribe.builder()
-                    .topicFilter(filter)
-                    .qos(qos)
-                    .userProperties(EdgeStack.properties(properties))
-                    .build();
-        }
-
-        static Mqtt5Publish message(String topic, MqttQos qos, String payload, String... properties) {
-            return Mqtt5Publish.builder()
-                    .topic(topic)
-                    .qos(qos)
-                    .payload(payload.getBytes(StandardCharsets.UTF_8))
-                    .userProperties(EdgeStack.properties(properties))
-                    .build();
-        }
-
-        /** The DISCONNECT that the broker sent. */
-        Mqtt5Disconnect disconnect() {
-            Throwable cause = await().until(() -> disconnectCause, Objects::nonNull);
-            if (cause instanceof Mqtt5DisconnectException e) {
-                return e.getMqttMessage();
-            }
-            throw new AssertionError("expected a DISCONNECT, found " + cause);
-        }
-
-        void publish(String topic, MqttQos qos, String payload, String... properties) {
-            mqtt.publish(message(topic, qos, payload, properties));
-        }
-
-        List<String> payloads() {
-            return received.stream().map(EdgeStack::payload).toList();
-        }
-
-        @Override
-        public void close() {
-            if (mqtt.getState().isConnected()) {
-                mqtt.disconnect();
-            }
-        }
     }
 
     /** Topic filters that HiveMQ has stored for the client; of the edge that was started last. */
@@ -228,32 +116,10 @@ final class EdgeStack implements AutoCloseable {
      * Ends the session of a client that has sent its DISCONNECT, as an administrator would. Waits until HiveMQ has stored
      * the disconnect, which would bring back a session that was ended before.
      */
-    static void endSessionOnceAway(String client) {
+    static void endSessionOnceOffline(String client) {
         ClientService clients = Services.clientService();
         await().until(() -> !clients.getSession(client).join().orElseThrow().isConnected());
         clients.invalidateSession(client).join();
-    }
-
-    static String payload(Mqtt5Publish publish) {
-        return new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
-    }
-
-    static List<String> property(Mqtt5Publish publish, String name) {
-        List<String> values = new ArrayList<>();
-        for (Mqtt5UserProperty p : publish.getUserProperties().asList()) {
-            if (p.getName().toString().equals(name)) {
-                values.add(p.getValue().toString());
-            }
-        }
-        return values;
-    }
-
-    static Mqtt5UserProperties properties(String... namesAndValues) {
-        List<Mqtt5UserProperty> all = new ArrayList<>();
-        for (int i = 0; i < namesAndValues.length; i += 2) {
-            all.add(Mqtt5UserProperty.of(namesAndValues[i], namesAndValues[i + 1]));
-        }
-        return Mqtt5UserProperties.of(all);
     }
 
     /** A descriptor of entities near a reference. */

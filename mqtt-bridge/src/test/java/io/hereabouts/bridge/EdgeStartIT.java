@@ -30,12 +30,12 @@ class EdgeStartIT {
     private static final String ZONE = descriptor("zone/1");
 
     @Test
-    void shouldRemoveWhatAKilledRunOfItLeftAndNothingElse() throws Exception {
+    void shouldRemoveTheOrphansOfItsKilledRunAndNothingElse() throws Exception {
         try (EdgeStack stack = new EdgeStack()) {
             // An id that ends or begins as the other's does must not do.
-            leave(stack, "e1");
-            leave(stack, "some.e1");
-            leave(stack, "e12");
+            writeOrphans(stack, "e1");
+            writeOrphans(stack, "some.e1");
+            writeOrphans(stack, "e12");
             assertThat(stack.table(stack.topics.interests())).hasSize(3);
             assertThat(stack.table(stack.topics.subscriptions())).hasSize(3);
 
@@ -61,11 +61,11 @@ class EdgeStartIT {
                     .isThrownBy(() -> stack.edge("e", b -> b.listen("localhost", port)))
                     .withMessageContaining("HiveMQ did not start on localhost:" + port);
 
-            assertThat(foldersOf(port)).isEmpty();
+            assertThat(directoriesOf(port)).isEmpty();
         }
     }
 
-    private static void leave(EdgeStack stack, String edge) throws Exception {
+    private static void writeOrphans(EdgeStack stack, String edge) throws Exception {
         Interest interest = new Interest(neighborhood(ZONE), TopicFilter.parse("a/#"), EdgeId.of(edge));
         Subscription row = new Subscription(
                 edge, "car", "a/#", "mine", neighborhood(ZONE).value(), ZONE, 1, false, false, 0, null);
@@ -83,15 +83,15 @@ class EdgeStartIT {
         }
     }
 
-    /** Temporary folders of brokers that were to listen on this port; other tests may come and go. */
-    private static List<Path> foldersOf(int port) throws IOException {
+    /** Temporary directories of brokers that were to listen on this port; other tests may come and go. */
+    private static List<Path> directoriesOf(int port) throws IOException {
         List<Path> found = new ArrayList<>();
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(temporary, "hereabouts-edge-*")) {
-            for (Path folder : folders) {
-                Path config = folder.resolve("conf").resolve("config.xml");
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(temporary, "hereabouts-edge-*")) {
+            for (Path directory : directories) {
+                Path config = directory.resolve("conf").resolve("config.xml");
                 if (Files.exists(config) && Files.readString(config).contains("<port>" + port + "</port>")) {
-                    found.add(folder);
+                    found.add(directory);
                 }
             }
         }

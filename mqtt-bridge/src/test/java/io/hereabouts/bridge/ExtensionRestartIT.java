@@ -14,9 +14,10 @@ import com.hivemq.extension.sdk.api.parameter.ExtensionStopOutput;
 import com.hivemq.extension.sdk.api.services.Services;
 import com.hivemq.extensions.HiveMQEmbeddedExtensionImpl;
 import com.hivemq.extensions.HiveMQExtensions;
-import io.hereabouts.bridge.EdgeStack.Client;
-import io.hereabouts.bridge.hivemq.HiveMq;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,33 +51,33 @@ class ExtensionRestartIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldHaveClientsConnectAnewAndLeaveNoOrphans(boolean keepsSessions, @TempDir Path folder)
+    void shouldMakeClientsReconnectAndLeaveNoOrphans(boolean keepsSessions, @TempDir Path directory)
             throws InterruptedException {
         stack.pipeline().define(EdgeStack.neighborhood(ZONE), "x");
-        Extension extension = new Extension(Optional.of(folder).filter(there -> keepsSessions));
-        HiveMq hivemq = extension.startBroker();
+        Extension extension = new Extension(Optional.of(directory).filter(there -> keepsSessions));
+        EmbeddedBroker hivemq = extension.startBroker();
         try (hivemq) {
-            Client lasting = new Client(extension.edge(), "lasting");
-            resume(lasting);
-            lasting.subscribe("lasting", QOS_1, "neighborhood", ZONE);
-            Client passing = stack.client(extension.edge(), "passing");
-            passing.subscribe("passing", QOS_1, "neighborhood", ZONE);
-            Client publisher = stack.client(extension.edge(), "publisher");
+            MqttTestClient persistent = MqttTestClient.create(extension.edge().port(), "persistent");
+            resume(persistent);
+            persistent.subscribe("persistent", QOS_1, "neighborhood", ZONE);
+            MqttTestClient clean = stack.client(extension.edge(), "clean");
+            clean.subscribe("clean", QOS_1, "neighborhood", ZONE);
+            MqttTestClient publisher = stack.client(extension.edge(), "publisher");
 
             extension.restart();
 
-            assertThat(List.of(lasting, passing, publisher))
-                    .extracting(client -> client.disconnect().getReasonCode())
+            assertThat(List.of(persistent, clean, publisher))
+                    .extracting(client -> client.awaitDisconnect().getReasonCode())
                     .containsOnly(Mqtt5DisconnectReasonCode.ADMINISTRATIVE_ACTION);
-            Client back = new Client(extension.edge(), "lasting");
+            MqttTestClient back = MqttTestClient.create(extension.edge().port(), "persistent");
             assertThat(resume(back)).isEqualTo(keepsSessions);
             if (!keepsSessions) {
-                back.subscribe("lasting", QOS_1, "neighborhood", ZONE);
+                back.subscribe("persistent", QOS_1, "neighborhood", ZONE);
             }
-            back.publish("lasting", QOS_1, "heard again", "entity", "x");
+            back.publish("persistent", QOS_1, "heard again", "entity", "x");
             await().untilAsserted(() -> assertThat(back.payloads()).containsExactly("heard again"));
-            awaitOnlyLasting(stack.topics.subscriptions());
-            awaitOnlyLasting(stack.topics.interests());
+            awaitOnlyPersistent(stack.topics.subscriptions());
+            awaitOnlyPersistent(stack.topics.interests());
         }
     }
 
@@ -84,46 +85,41 @@ class ExtensionRestartIT {
     @Timeout(120)
     void shouldStartThoughAClientReadsNothingAndTakeNothingFromIt() throws Exception {
         Extension extension = new Extension(Optional.empty());
-        HiveMq hivemq = extension.startBroker();
+        EmbeddedBroker hivemq = extension.startBroker();
         try (hivemq;
-                RawMqtt deaf = new RawMqtt(extension.edge().port(), "127.0.0.1")) {
-            deaf.connect("deaf".getBytes(StandardCharsets.UTF_8), "", "", new byte[0]);
-            assertThat(deaf.reason()).isZero();
-            deaf.subscribe(new byte[0], "noise", 0);
-            assertThat(deaf.granted(1)).containsExactly(0);
-            Client publisher = stack.client(extension.edge(), "publisher");
+                RawMqtt stalled = new RawMqtt(extension.edge().port(), "127.0.0.1")) {
+            stalled.connect("deaf".getBytes(StandardCharsets.UTF_8), "", "", new byte[0]);
+            assertThat(stalled.reason()).isZero();
+            stalled.subscribe(new byte[0], "noise", 0);
+            assertThat(stalled.granted(1)).containsExactly(0);
+            MqttTestClient publisher = stack.client(extension.edge(), "publisher");
             for (int megabytes = 0; megabytes < 30; megabytes++) {
                 publisher.publish("noise", QOS_1, "x".repeat(1_000_000));
             }
 
             extension.restart();
 
-            Client later = stack.client(extension.edge(), "later");
+            MqttTestClient later = stack.client(extension.edge(), "later");
             later.subscribe("calm", QOS_1);
             // a PUBLISH of QoS 0 to "calm", without properties and payload
-            deaf.send(0x30, new byte[] {0, 4, 'c', 'a', 'l', 'm', 0});
+            stalled.send(0x30, new byte[] {0, 4, 'c', 'a', 'l', 'm', 0});
             later.publish("calm", QOS_1, "heard");
             await().during(Duration.ofSeconds(1))
                     .untilAsserted(() -> assertThat(later.payloads()).containsExactly("heard"));
         }
     }
 
-    private void awaitOnlyLasting(String table) {
+    private void awaitOnlyPersistent(String table) {
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(stack.table(table).keySet())
                         .singleElement()
                         .asString()
-                        .contains("lasting"));
+                        .contains("persistent"));
     }
 
     /** Connects; returns whether there was a session. */
-    private static boolean resume(Client client) {
-        return client.mqtt
-                .connectWith()
-                .cleanStart(false)
-                .sessionExpiryInterval(3_600)
-                .send()
-                .isSessionPresent();
+    private static boolean resume(MqttTestClient client) {
+        return client.resumeSession(3_600);
     }
 
     private final class Extension implements ExtensionMain {
@@ -136,9 +132,9 @@ class ExtensionRestartIT {
                     .build();
         }
 
-        HiveMq startBroker() throws InterruptedException {
-            return HiveMq.start(
-                    EdgeBroker.settings(config),
+        EmbeddedBroker startBroker() throws InterruptedException {
+            return EmbeddedBroker.start(
+                    EmbeddedBroker.Settings.of(config),
                     Optional.of(EmbeddedExtension.builder()
                             .withId(ID)
                             .withName(ID)

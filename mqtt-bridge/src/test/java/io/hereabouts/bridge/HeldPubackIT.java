@@ -6,9 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.extension.sdk.api.services.Services;
-import io.hereabouts.bridge.EdgeStack.Client;
-import io.hereabouts.bridge.publish.CarriedTopics;
+import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,69 +23,69 @@ class HeldPubackIT {
     void shouldHonourADisconnectAndLeaveAPublishToBeSentAgain() {
         TestKafka kafka = TestKafka.start();
         try (EdgeStack stack = new EdgeStack(kafka)) {
-            Edge edge = stack.edge("e", b -> b.carry(CarriedTopics.of(List.of("carried")))
-                    .limits(EdgeStack.waitingForKafka(Duration.ofSeconds(5))));
-            Client leaves = withWill(edge, "leaves");
-            Client leavesAnEntity = withWill(edge, "leaves an entity", "entity", "x");
-            Client wantsItsWill = withWill(edge, "wants its will");
-            Client stays = withWill(edge, "stays");
-            Client ended = withWill(edge, "is ended");
-            Client listener = stack.client(edge, "listener");
+            Edge edge = stack.edge("e", b -> EdgeStack.waitingForKafka(b, Duration.ofSeconds(5))
+                    .bridge(BridgedTopics.of(List.of("bridged"))));
+            MqttTestClient leaves = withWill(edge, "leaves");
+            MqttTestClient leavesAnEntity = withWill(edge, "leaves an entity", "entity", "x");
+            MqttTestClient wantsItsWill = withWill(edge, "wants its will");
+            MqttTestClient stays = withWill(edge, "stays");
+            MqttTestClient ended = withWill(edge, "is ended");
+            MqttTestClient listener = stack.client(edge, "listener");
             listener.subscribe("#", QOS_1);
             kafka.close();
-            for (Client client : List.of(leaves, leavesAnEntity, wantsItsWill, stays, ended)) {
-                var unused = client.async.publish(Client.message("carried", QOS_1, "waits for Kafka"));
+            for (MqttTestClient client : List.of(leaves, leavesAnEntity, wantsItsWill, stays, ended)) {
+                var unused = client.async().publish(MqttPackets.message("bridged", QOS_1, "waits for Kafka"));
             }
-            await().until(() -> listener.received.size() == 5);
-            hearOut(listener);
+            await().until(() -> listener.received().size() == 5);
+            drain(listener);
 
             var unused = List.of(
-                    leaves.async.disconnectWith().sessionExpiryInterval(0).send(),
-                    leavesAnEntity.async.disconnect(),
-                    ended.async.disconnectWith().sessionExpiryInterval(60).send(),
+                    leaves.async().disconnectWith().sessionExpiryInterval(0).send(),
+                    leavesAnEntity.async().disconnect(),
+                    ended.async().disconnectWith().sessionExpiryInterval(60).send(),
                     wantsItsWill
-                            .async
+                            .async()
                             .disconnectWith()
                             .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                             .send(),
-                    stays.async.publish(Client.message("plain", QOS_1, "would overtake")));
-            assertThat(hearOut(listener)).isEmpty();
+                    stays.async().publish(MqttPackets.message("plain", QOS_1, "would overtake")));
+            assertThat(drain(listener)).isEmpty();
             Services.clientService().invalidateSession("is ended").join();
 
-            assertThat(stays.disconnect().getReasonCode()).isEqualTo(Mqtt5DisconnectReasonCode.QUOTA_EXCEEDED);
+            assertThat(stays.awaitDisconnect().getReasonCode()).isEqualTo(Mqtt5DisconnectReasonCode.QUOTA_EXCEEDED);
             assertThat(hasSession(edge, "stays")).isTrue();
             assertThat(hasSession(edge, "wants its will")).isTrue();
             assertThat(hasSession(edge, "leaves")).isFalse();
             assertThat(hasSession(edge, "is ended")).isFalse();
-            await().until(() -> listener.received.size() >= 2);
-            assertThat(hearOut(listener)).containsExactlyInAnyOrder("stays", "wants its will");
+            await().until(() -> listener.received().size() >= 2);
+            assertThat(drain(listener)).containsExactlyInAnyOrder("stays", "wants its will");
             assertThat(stack.count("hereabouts.edge.wills", "outcome", "disconnected"))
                     .isEqualTo(1);
         }
     }
 
-    private static Client withWill(Edge edge, String id, String... properties) {
-        Client client = new Client(edge, id);
-        client.mqtt
+    private static MqttTestClient withWill(Edge edge, String id, String... properties) {
+        MqttTestClient client = MqttTestClient.create(edge.port(), id);
+        client.blocking()
                 .connectWith()
                 .sessionExpiryInterval(60)
-                .willPublish(Client.message("gone", QOS_1, id, properties))
+                .willPublish(MqttPackets.message("gone", QOS_1, id, properties))
                 .send();
         return client;
     }
 
     /** Its CONNACK comes after HiveMQ is done with all that the client sent before. */
     private static boolean hasSession(Edge edge, String id) {
-        try (Client back = new Client(edge, id)) {
-            return back.mqtt.connectWith().cleanStart(false).send().isSessionPresent();
+        try (MqttTestClient back = MqttTestClient.create(edge.port(), id)) {
+            return back.resumeSession(0);
         }
     }
 
     /** Takes the payloads of all that has been published to the listener so far. */
-    private static List<String> hearOut(Client listener) {
+    private static List<String> drain(MqttTestClient listener) {
         listener.publish("plain", QOS_1, "over");
-        List<String> heard = await().until(listener::payloads, payloads -> payloads.contains("over"));
-        listener.received.clear();
-        return heard.stream().filter(payload -> !payload.equals("over")).toList();
+        List<String> all = await().until(listener::payloads, payloads -> payloads.contains("over"));
+        listener.received().clear();
+        return all.stream().filter(payload -> !payload.equals("over")).toList();
     }
 }

@@ -1,7 +1,6 @@
 package io.hereabouts.bridge;
 
-import static io.hereabouts.bridge.EdgeStack.Client.message;
-import static io.hereabouts.bridge.EdgeStack.Client.subscribeMessage;
+import static io.hereabouts.testkit.mqtt.MqttPackets.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -9,10 +8,11 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
-import io.hereabouts.bridge.SecuredStack.Guest;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,8 +43,8 @@ class HostileClientsIT {
     private SecuredStack secured;
 
     @BeforeAll
-    void start(@TempDir Path folder) {
-        secured = new SecuredStack(folder);
+    void start(@TempDir Path directory) {
+        secured = new SecuredStack(directory);
     }
 
     @AfterAll
@@ -61,8 +61,8 @@ class HostileClientsIT {
     }
 
     private void othersAreServed() {
-        try (Guest alice = secured.connected("served", "alice")) {
-            alice.mqtt.publish(message("chat/alice", MqttQos.AT_LEAST_ONCE, "x"));
+        try (MqttTestClient alice = secured.connected("served", "alice")) {
+            alice.blocking().publish(message("chat/alice", MqttQos.AT_LEAST_ONCE, "x"));
         }
     }
 
@@ -96,7 +96,7 @@ class HostileClientsIT {
 
     @Test
     void shouldLetNobodyDisturbAClientByItsId() throws Exception {
-        try (Guest alice = secured.connected("victim", "alice");
+        try (MqttTestClient alice = secured.connected("victim", "alice");
                 RawMqtt publisher = raw("127.0.0.1")) {
             publisher.connect(utf8("publishing victim"), "alice", "secret", NO_PROPERTIES);
             assertThat(publisher.reason()).isZero();
@@ -109,8 +109,8 @@ class HostileClientsIT {
                     assertThat(client.reason()).isEqualTo(0x86);
                 }
             }
-            alice.mqtt.publish(message("chat/alice", MqttQos.AT_LEAST_ONCE, "still here"));
-            assertThat(alice.disconnectCause).isNull();
+            alice.blocking().publish(message("chat/alice", MqttQos.AT_LEAST_ONCE, "still here"));
+            assertThat(alice.disconnectCause()).isEmpty();
             assertThat(publisher.publishQos2(1, "traffic/alice/a", "vehicle/alice", "exactly once"))
                     .as("the same again, as long as there was no PUBREL")
                     .isZero();
@@ -123,7 +123,7 @@ class HostileClientsIT {
 
     /** Which says nothing about their tokens. */
     @Test
-    void shouldNotHoldItAgainstAnAddressThatKeysCannotBeHad() throws Exception {
+    void shouldNotRateLimitAnAddressWhileTheJwksIsUnavailable() throws Exception {
         String token = secured.issuer.token("carol", Instant.now().plusSeconds(600), "driver");
         apply(secured.text().replace("jwks-file: keys.json", "jwks-url: http://localhost:1/keys.json"));
         try {
@@ -146,10 +146,10 @@ class HostileClientsIT {
 
     /** A PUBLISH without topic name counts by the one that its alias stands for. */
     @Test
-    void shouldLetNobodyPublishByAnAliasWhereHeMayNot() throws Exception {
-        try (Guest root = secured.connected("root", "root");
+    void shouldAuthorizeAPublishByTheTopicOfItsAlias() throws Exception {
+        try (MqttTestClient root = secured.connected("root", "root");
                 RawMqtt alice = raw("127.0.0.1")) {
-            root.mqtt.subscribe(subscribeMessage("traffic/#", MqttQos.AT_LEAST_ONCE));
+            root.subscribe("traffic/#", MqttQos.AT_LEAST_ONCE);
             await().until(() -> secured.pipeline.interests().stream()
                     .anyMatch(interest -> interest.topicFilter().value().equals("traffic/#")));
             alice.connect(utf8("aliased"), "alice", "secret", NO_PROPERTIES);
@@ -162,14 +162,14 @@ class HostileClientsIT {
                     .isZero();
             assertThat(alice.publishQos1("", 1, "vehicle/alice", "by alias")).isZero();
 
-            await().untilAsserted(() -> assertThat(root.received)
-                    .extracting(publish -> publish.getTopic() + ": " + EdgeStack.payload(publish))
+            await().untilAsserted(() -> assertThat(root.received())
+                    .extracting(publish -> publish.getTopic() + ": " + MqttPackets.payload(publish))
                     .containsExactly("traffic/alice/a: named", "traffic/alice/a: by alias"));
         }
     }
 
     @Test
-    void shouldEndWhoAsksForNoLocalInAGroup() throws Exception {
+    void shouldDisconnectOnNoLocalInASharedSubscription() throws Exception {
         int noLocal = 0x04;
         byte[] neighborhood = RawMqtt.userProperties(
                 1, "neighborhood", "{\"stages\":[{\"references\":[\"zone/1\"],\"categories\":[\"zone\"]}]}");
@@ -202,9 +202,10 @@ class HostileClientsIT {
     @Test
     void shouldServeAnyClientIdThatMqttAllows() throws Exception {
         for (String id : List.of("a/b", "#", "+/x", "|", "$hereabouts/n/x", "x".repeat(65_535), "😀'\"\\ %s{}")) {
-            try (Guest alice = secured.connected(id, "alice")) {
-                alice.mqtt.subscribe(subscribeMessage("chat/x", MqttQos.AT_LEAST_ONCE));
-                alice.mqtt.publish(message("traffic/alice/x", MqttQos.AT_LEAST_ONCE, "x", "entity", "vehicle/alice"));
+            try (MqttTestClient alice = secured.connected(id, "alice")) {
+                alice.subscribe("chat/x", MqttQos.AT_LEAST_ONCE);
+                alice.blocking()
+                        .publish(message("traffic/alice/x", MqttQos.AT_LEAST_ONCE, "x", "entity", "vehicle/alice"));
                 assertThat(secured.stack.records(secured.stack.topics.publications()))
                         .as("the publication of %.20s", id)
                         .anySatisfy(record -> assertThat(Framing.decode(record.value(), Publication.class)
@@ -283,11 +284,11 @@ class HostileClientsIT {
                 + "\"}],\"categories\":[\"c\"]}]}";
         String line = "{\"stages\":[{\"references\":[{\"wkt\":\"LINESTRING(" + "1 1,".repeat(size * 3_750)
                 + "1 1)\"}],\"categories\":[\"c\"]}]}";
-        try (Guest root = secured.connected("descriptors", "root")) {
+        try (MqttTestClient root = secured.connected("descriptors", "root")) {
             for (String bomb : List.of(references, deep, wkt, line, "[".repeat(size * 16_250))) {
                 Mqtt5SubAckException refused = catchThrowableOfType(
                         Mqtt5SubAckException.class,
-                        () -> root.mqtt.subscribe(subscribeMessage("a", MqttQos.AT_LEAST_ONCE, "neighborhood", bomb)));
+                        () -> root.subscribe("a", MqttQos.AT_LEAST_ONCE, "neighborhood", bomb));
                 assertThat(refused.getMqttMessage().getReasonCodes().get(0).getCode())
                         .as("%.60s", bomb)
                         .isEqualTo(0x83);
@@ -320,11 +321,12 @@ class HostileClientsIT {
     }
 
     @Test
-    void shouldNotBeAskedByAnotherMethod() {
-        Guest guest = secured.guest("method", null, null);
-        Mqtt5ConnAckException refused = catchThrowableOfType(
-                Mqtt5ConnAckException.class,
-                () -> guest.mqtt.connectWith().enhancedAuth(new NoProof()).send());
+    void shouldRefuseEnhancedAuthentication() {
+        MqttTestClient client = secured.client("method", null, null);
+        Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> client.blocking()
+                .connectWith()
+                .enhancedAuth(new UnsupportedAuthMechanism())
+                .send());
         assertThat(refused.getMqttMessage().getReasonCode().isError()).isTrue();
     }
 

@@ -16,11 +16,11 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
-import io.hereabouts.bridge.EdgeStack.Client;
-import io.hereabouts.bridge.SecuredStack.Guest;
-import io.hereabouts.bridge.publish.CarriedTopics;
+import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.FaultProxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,25 +33,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Kafka goes away, or the line to it. */
+/** Kafka is down, or unreachable. */
 class KafkaDownIT {
 
     @Test
     void shouldNeverAcknowledgeWhatKafkaDoesNotHave() {
         TestKafka kafka = TestKafka.start();
         try (EdgeStack stack = new EdgeStack(kafka)) {
-            Edge edge = stack.edge("e", b -> b.carry(CarriedTopics.of(List.of("plain/carried")))
-                    .limits(EdgeStack.waitingForKafka(Duration.ofSeconds(3))));
-            Client client = stack.client(edge, "c");
-            List<Client> carried = List.of(stack.client(edge, "qos 1"), stack.client(edge, "qos 2"));
+            Edge edge = stack.edge("e", b -> EdgeStack.waitingForKafka(b, Duration.ofSeconds(3))
+                    .bridge(BridgedTopics.of(List.of("plain/bridged"))));
+            MqttTestClient client = stack.client(edge, "c");
+            List<MqttTestClient> bridged = List.of(stack.client(edge, "qos 1"), stack.client(edge, "qos 2"));
             client.publish("t", MqttQos.AT_LEAST_ONCE, "in time", "entity", "x");
             kafka.close();
-            List<CompletableFuture<Mqtt5PublishResult>> heardByNobodyHere = List.of(
-                    carried.get(0).async.publish(Client.message("plain/carried", MqttQos.AT_LEAST_ONCE, "x")),
-                    carried.get(1).async.publish(Client.message("plain/carried", MqttQos.EXACTLY_ONCE, "x")));
+            List<CompletableFuture<Mqtt5PublishResult>> withoutLocalSubscribers = List.of(
+                    bridged.get(0).async().publish(MqttPackets.message("plain/bridged", MqttQos.AT_LEAST_ONCE, "x")),
+                    bridged.get(1).async().publish(MqttPackets.message("plain/bridged", MqttQos.EXACTLY_ONCE, "x")));
 
-            CompletableFuture<Mqtt5ConnAck> connack = new Client(edge, "unkept")
-                    .async
+            CompletableFuture<Mqtt5ConnAck> connack = MqttTestClient.create(edge.port(), "unkept")
+                    .async()
                     .connectWith()
                     .willPublish(will())
                     .send();
@@ -60,26 +60,26 @@ class KafkaDownIT {
                     Throwable.class, () -> client.publish("t", MqttQos.AT_LEAST_ONCE, "too late", "entity", "x"));
 
             assertThat(failure).as("no success").isNotNull();
-            Mqtt5Disconnect disconnect = client.disconnect();
+            Mqtt5Disconnect disconnect = client.awaitDisconnect();
             assertThat(disconnect.getReasonCode().getCode()).isEqualTo(0x97);
             assertThat(disconnect.getReasonString().orElseThrow().toString()).contains("Kafka");
-            assertThat(heardByNobodyHere)
+            assertThat(withoutLocalSubscribers)
                     .allSatisfy(published ->
                             assertThat(published).as("others might hear it").failsWithin(Duration.ofSeconds(10)));
-            assertThat(carried).allSatisfy(publisher -> assertThat(
-                            publisher.disconnect().getReasonCode().getCode())
+            assertThat(bridged).allSatisfy(publisher -> assertThat(
+                            publisher.awaitDisconnect().getReasonCode().getCode())
                     .isEqualTo(0x97));
 
             Throwable unconnected =
                     catchThrowableOfType(ExecutionException.class, connack::get).getCause();
             assertThat(unconnected).isInstanceOf(Mqtt5ConnAckException.class);
-            Mqtt5ConnAck unkept = ((Mqtt5ConnAckException) Objects.requireNonNull(unconnected)).getMqttMessage();
-            assertThat(unkept.getReasonCode().getCode())
+            Mqtt5ConnAck refusal = ((Mqtt5ConnAckException) Objects.requireNonNull(unconnected)).getMqttMessage();
+            assertThat(refusal.getReasonCode().getCode())
                     .as("Kafka does not answer in time")
                     .isEqualTo(0x88);
-            assertThat(unkept.getReasonString().orElseThrow().toString()).contains("Kafka");
+            assertThat(refusal.getReasonString().orElseThrow().toString()).contains("Kafka");
 
-            Client next = stack.client(edge, "next");
+            MqttTestClient next = stack.client(edge, "next");
             Mqtt5PubAck puback = catchThrowableOfType(
                             Mqtt5PubAckException.class,
                             () -> next.publish("t", MqttQos.AT_LEAST_ONCE, "known down", "entity", "x"))
@@ -89,11 +89,12 @@ class KafkaDownIT {
             next.publish("t", MqttQos.AT_MOST_ONCE, "dropped", "entity", "x");
             await().until(() -> stack.count("hereabouts.edge.dropped", "qos", "0") > 0);
 
-            assertThat(catchThrowableOfType(Mqtt5ConnAckException.class, () -> new Client(edge, "unkept too")
-                                    .mqtt
-                                    .connectWith()
-                                    .willPublish(will())
-                                    .send())
+            assertThat(catchThrowableOfType(
+                                    Mqtt5ConnAckException.class, () -> MqttTestClient.create(edge.port(), "unkept too")
+                                            .blocking()
+                                            .connectWith()
+                                            .willPublish(will())
+                                            .send())
                             .getMqttMessage()
                             .getReasonCode()
                             .getCode())
@@ -109,54 +110,53 @@ class KafkaDownIT {
             await().untilAsserted(() -> assertThat(next.payloads()).containsExactly("plain"));
             assertThat(catchThrowableOfType(
                                     Mqtt5PubAckException.class,
-                                    () -> next.publish("plain/carried", MqttQos.AT_LEAST_ONCE, "nowhere"))
+                                    () -> next.publish("plain/bridged", MqttQos.AT_LEAST_ONCE, "nowhere"))
                             .getMqttMessage()
                             .getReasonCode()
                             .getCode())
                     .as("other edges would not get it")
                     .isEqualTo(0x97);
-            next.publish("plain/carried", MqttQos.AT_MOST_ONCE, "here only");
+            next.publish("plain/bridged", MqttQos.AT_MOST_ONCE, "here only");
             await().untilAsserted(() -> assertThat(next.payloads()).containsExactly("plain", "here only"));
-            await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "not_carried", "qos", "0") == 1);
+            await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "not_bridged", "qos", "0") == 1);
         }
     }
 
-    /** Whoever is new to Kafka has to take the line that is cut; the others know their way. */
+    /** A new Kafka client has to bootstrap through the proxy, which is cut; the others know the broker's address. */
     @Test
-    void shouldFollowTheSecurityFileWhileTheWorldCannotBeRead(@TempDir Path folder) throws Exception {
+    void shouldFollowTheSecurityFileWhileTheWorldCannotBeRead(@TempDir Path directory) throws Exception {
         TestKafka broker = TestKafka.shared();
         String kafka = broker.bootstrapServers();
         ListAppender<ILoggingEvent> failures = new ListAppender<>();
         failures.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(EdgeAccess.class);
+        Logger logger = (Logger) LoggerFactory.getLogger("io.hereabouts.bridge.security.AuthorizedEntityCache");
         logger.addAppender(failures);
-        try (FaultProxy line =
+        try (FaultProxy proxy =
                         FaultProxy.to("localhost", Integer.parseInt(kafka.substring(kafka.lastIndexOf(':') + 1)));
                 SecuredStack secured = new SecuredStack(
-                        folder,
+                        directory,
                         new EdgeStack(
                                 broker,
                                 new KafkaConnection(
-                                        "127.0.0.1:" + line.port(),
+                                        "127.0.0.1:" + proxy.port(),
                                         Map.of("consumer.default.api.timeout.ms", "5000"))))) {
             String byCategory = secured.text();
             secured.replace(byCategory.replaceAll("(?m)^.*works/#.*\n", ""));
             Edge edge = secured.another("another");
-            Guest bob = secured.guest(edge, "c1", "bob");
-            bob.mqtt.connect();
+            MqttTestClient bob = secured.client(edge, "c1", "bob");
+            bob.connect();
 
-            line.cut();
+            proxy.cut();
             secured.replace(byCategory.replaceAll("(?m)^  bob:.*\n", ""));
-            await().until(() -> bob.disconnectCause, Objects::nonNull);
+            await().until(() -> bob.disconnectCause().isPresent());
             assertThat(failures.list).as("still waiting for Kafka").isEmpty();
             await().until(() -> !failures.list.isEmpty());
 
-            line.restore();
-            try (Guest works = secured.guest(edge, "c2", "works")) {
-                works.mqtt.connect();
-                await().ignoreExceptions()
-                        .untilAsserted(() -> works.mqtt.publish(
-                                Client.message("works/a", MqttQos.AT_LEAST_ONCE, "x", "entity", "road/1")));
+            proxy.restore();
+            try (MqttTestClient works = secured.client(edge, "c2", "works")) {
+                works.connect();
+                await().ignoreExceptions().untilAsserted(() -> works.blocking()
+                        .publish(MqttPackets.message("works/a", MqttQos.AT_LEAST_ONCE, "x", "entity", "road/1")));
             }
         } finally {
             logger.detachAppender(failures);
@@ -164,6 +164,6 @@ class KafkaDownIT {
     }
 
     private static Mqtt5Publish will() {
-        return Client.message("t", MqttQos.AT_LEAST_ONCE, "gone", "entity", "x");
+        return MqttPackets.message("t", MqttQos.AT_LEAST_ONCE, "gone", "entity", "x");
     }
 }

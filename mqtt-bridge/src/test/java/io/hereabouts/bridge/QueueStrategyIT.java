@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import io.hereabouts.bridge.EdgeStack.Client;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a client that was away finds where more came than there was room for. */
+/** What an offline session keeps when its queue overflows. */
 class QueueStrategyIT {
 
     private static final String ONE = descriptor("zone/1");
@@ -30,7 +31,7 @@ class QueueStrategyIT {
     private static final long WAITING_BYTES = 10_000;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final EdgeStack stack = new EdgeStack();
     private final ScriptedPipeline pipeline = stack.pipeline();
@@ -41,72 +42,58 @@ class QueueStrategyIT {
     }
 
     private Edge edge(boolean discardOldest, Optional<Path> sessions, int window, long queueBytes) {
-        EdgeConfig.Limits d = EdgeConfig.Limits.DEFAULT;
         return stack.edge("e", b -> b.sessions(sessions)
                 .discardOldest(discardOldest)
-                .limits(new EdgeConfig.Limits(
-                        d.publishTimeout(),
-                        d.subscribeTimeout(),
-                        d.retry(),
-                        d.heartbeat(),
-                        d.compare(),
-                        window,
-                        QUEUE,
-                        queueBytes,
-                        d.backpressureBytes(),
-                        d.qos0Bytes(),
-                        d.maxPayloadBytes(),
-                        d.maxPacket(),
-                        d.receiveMaximum(),
-                        PLAIN_QUEUE,
-                        d.retainedBytes())));
+                .window(window)
+                .queueMessages(QUEUE)
+                .queueBytes(queueBytes)
+                .plainQueue(PLAIN_QUEUE));
     }
 
     /** Returns the publisher. */
-    private Client sendWhileAway(Edge edge) {
-        Client sleeper = new Client(edge, "sleeper");
-        sleeper.mqtt.connectWith().sessionExpiryInterval(3_600).send();
-        sleeper.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", ONE);
-        sleeper.mqtt.disconnect();
-        Client publisher = stack.client(stack.edge("other"), "p");
+    private MqttTestClient sendWhileOffline(Edge edge) {
+        MqttTestClient offline = MqttTestClient.create(edge.port(), "offline");
+        offline.startSession(3_600);
+        offline.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", ONE);
+        offline.disconnect();
+        MqttTestClient publisher = stack.client(stack.edge("other"), "p");
         List<CompletableFuture<?>> acknowledged = new ArrayList<>();
         for (int i = 0; i < SENT; i++) {
-            acknowledged.add(publisher.async.publish(
-                    Client.message("t", MqttQos.AT_LEAST_ONCE, String.valueOf(i), "entity", "a1")));
+            acknowledged.add(publisher
+                    .async()
+                    .publish(MqttPackets.message("t", MqttQos.AT_LEAST_ONCE, String.valueOf(i), "entity", "a1")));
         }
         acknowledged.forEach(CompletableFuture::join);
         return publisher;
     }
 
-    /** What the client gets of so many that came while it was away. */
+    /** What the client gets of the messages that came while it was offline. */
     private List<Integer> got(Edge edge, String dropped) {
-        Client publisher = sendWhileAway(edge);
-        Client again = new Client(edge, "sleeper");
+        MqttTestClient publisher = sendWhileOffline(edge);
+        MqttTestClient again = MqttTestClient.create(edge.port(), "offline");
         await().untilAsserted(() -> assertThat(stack.count("hereabouts.edge.dropped", "reason", dropped))
                 .isPositive());
         publisher.publish("t", MqttQos.AT_LEAST_ONCE, String.valueOf(SENT), "entity", "a1");
-        again.mqtt.connectWith().cleanStart(false).sessionExpiryInterval(3_600).send();
+        again.resumeSession(3_600);
         await().until(() -> again.payloads().contains(String.valueOf(SENT)));
         List<Integer> got = again.payloads().stream().map(Integer::valueOf).toList();
-        await().untilAsserted(() -> assertThat(stack.count("hereabouts.edge.delivered") + droppedInAll())
-                .as("books")
+        await().untilAsserted(() -> assertThat(stack.count("hereabouts.edge.delivered") + droppedTotal())
+                .as("delivered and dropped")
                 .isEqualTo(SENT + 1));
         assertThat(stack.count("hereabouts.edge.delivered")).isEqualTo(got.size());
-        assertThat(stack.count("hereabouts.edge.dropped", "reason", dropped)).isEqualTo(droppedInAll());
-        again.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+        assertThat(stack.count("hereabouts.edge.dropped", "reason", dropped)).isEqualTo(droppedTotal());
+        again.endSession();
         return got;
     }
 
-    private double droppedInAll() {
+    private double droppedTotal() {
         return stack.count("hereabouts.edge.dropped");
     }
 
     @Test
     void shouldKeepTheNewestOnDisk() {
         pipeline.define(neighborhood(ONE), "a1");
-        List<Integer> got = got(
-                edge(true, Optional.of(folder.resolve("mqtt")), 1_000, EdgeConfig.Limits.DEFAULT.pendingBytes()),
-                "broker_queue");
+        List<Integer> got = got(edge(true, Optional.of(directory.resolve("mqtt")), 1_000, 64L << 20), "broker_queue");
         assertThat(got).isEqualTo(upTo(SENT + 1 - QUEUE - PLAIN_QUEUE, SENT + 1));
     }
 
@@ -121,24 +108,24 @@ class QueueStrategyIT {
     }
 
     @Test
-    void shouldKeepTheOldestUnlessToldOtherwise() {
+    void shouldKeepTheOldestByDefault() {
         pipeline.define(neighborhood(ONE), "a1");
-        Edge edge = edge(false, Optional.of(folder.resolve("mqtt")), 1_000, EdgeConfig.Limits.DEFAULT.pendingBytes());
-        Client publisher = sendWhileAway(edge);
+        Edge edge = edge(false, Optional.of(directory.resolve("mqtt")), 1_000, 64L << 20);
+        MqttTestClient publisher = sendWhileOffline(edge);
         await().untilAsserted(() -> assertThat(stack.count("hereabouts.edge.dropped", "reason", "client_queue_full"))
                 .isEqualTo(SENT - QUEUE));
-        Client again = new Client(edge, "sleeper");
-        again.mqtt.connectWith().cleanStart(false).sessionExpiryInterval(3_600).send();
-        await().until(() -> again.received.size() >= QUEUE);
+        MqttTestClient again = MqttTestClient.create(edge.port(), "offline");
+        again.resumeSession(3_600);
+        await().until(() -> again.received().size() >= QUEUE);
         await().untilAsserted(() ->
                 assertThat(stack.count("hereabouts.edge.delivered")).isEqualTo(QUEUE));
         publisher.publish("t", MqttQos.AT_LEAST_ONCE, String.valueOf(QUEUE), "entity", "a1");
         await().untilAsserted(() -> assertThat(
                         again.payloads().stream().map(Integer::valueOf).toList())
-                .as("and there is room again")
+                .as("and the queue accepts messages again")
                 .isEqualTo(upTo(0, QUEUE + 1)));
-        assertThat(droppedInAll()).isEqualTo(SENT - QUEUE);
-        again.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+        assertThat(droppedTotal()).isEqualTo(SENT - QUEUE);
+        again.endSession();
     }
 
     private static List<Integer> upTo(int from, int end) {

@@ -125,8 +125,8 @@ final class RawMqtt implements Closeable {
     static int inSession(Edge edge, boolean cleanStart, String topic, String entity, String payload)
             throws IOException {
         try (RawMqtt client = new RawMqtt(edge.port(), "127.0.0.1")) {
-            byte[] outlives = {0x11, 0, 0, 0, 60};
-            client.connect("in session".getBytes(StandardCharsets.UTF_8), "", "", outlives, cleanStart);
+            byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
+            client.connect("in session".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry, cleanStart);
             if (client.reason() != 0) {
                 throw new IOException("not connected");
             }

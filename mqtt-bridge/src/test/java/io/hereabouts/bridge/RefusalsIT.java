@@ -18,12 +18,13 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.pubrec.Mqtt5PubRec;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
-import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.bridge.ScriptedPipeline.Refusal;
-import io.hereabouts.bridge.publish.CarriedTopics;
+import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,23 +62,16 @@ class RefusalsIT {
                 neighborhood(UNKNOWN_REFERENCE),
                 new Refusal(0x83, "$.stages[0].references[0]: no entity zone/unknown"));
         return STACK.edge("strict", b -> b.strictEntities(true)
-                .carry(CarriedTopics.of(List.of("carried")))
-                .limits(new EdgeConfig.Limits(
-                        EdgeConfig.Limits.DEFAULT.publishTimeout(),
-                        EdgeConfig.Limits.DEFAULT.subscribeTimeout(),
-                        EdgeConfig.Limits.DEFAULT.retry(),
-                        EdgeConfig.Limits.DEFAULT.heartbeat(),
-                        EdgeConfig.Limits.DEFAULT.compare(),
-                        100,
-                        100,
-                        1 << 20,
-                        1 << 20,
-                        1 << 20,
-                        1_000,
-                        4 << 20,
-                        100,
-                        100,
-                        0)));
+                .bridge(BridgedTopics.of(List.of("bridged")))
+                .window(100)
+                .queueMessages(100)
+                .queueBytes(1 << 20)
+                .backpressureBytes(1 << 20)
+                .qos0Bytes(1 << 20)
+                .maxPayload(1_000)
+                .maxPacket(4 << 20)
+                .plainQueue(100)
+                .retainedBytes(0));
     }
 
     @BeforeAll
@@ -140,7 +134,7 @@ class RefusalsIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("subscribes")
     void shouldRefuseSubscribe(String name, String filter, int code, String reason, String[] properties) {
-        Client client = STACK.client(EDGE, "subscriber");
+        MqttTestClient client = STACK.client(EDGE, "subscriber");
         Map<String, String> interests = STACK.table(STACK.topics.interests());
         Map<String, String> rows = STACK.table(STACK.topics.subscriptions());
 
@@ -150,7 +144,7 @@ class RefusalsIT {
 
         assertThat(suback.getReasonCodes().get(0).getCode()).isEqualTo(code);
         assertThat(suback.getReasonString().orElseThrow().toString()).contains(reason);
-        assertThat(client.mqtt.getState().isConnected()).isTrue();
+        assertThat(client.isConnected()).isTrue();
         assertThat(EdgeStack.stored("subscriber")).isEmpty();
         await().untilAsserted(() -> {
             assertThat(STACK.table(STACK.topics.interests())).isEqualTo(interests);
@@ -162,7 +156,7 @@ class RefusalsIT {
     /** HiveMQ joins the reasons of all topic filters, and sends nothing if that becomes too long. */
     @Test
     void shouldAnswerASubscribeOfManyFiltersThatAreAllRefused() {
-        Client client = STACK.client(EDGE, "many");
+        MqttTestClient client = STACK.client(EDGE, "many");
         List<Mqtt5Subscription> filters = IntStream.range(0, 1_000)
                 .mapToObj(i -> Mqtt5Subscription.builder().topicFilter("m/" + i).build())
                 .toList();
@@ -173,7 +167,8 @@ class RefusalsIT {
                 .applyUserProperties()
                 .build();
 
-        Mqtt5SubAck suback = catchThrowableOfType(Mqtt5SubAckException.class, () -> client.mqtt.subscribe(subscribe))
+        Mqtt5SubAck suback = catchThrowableOfType(
+                        Mqtt5SubAckException.class, () -> client.blocking().subscribe(subscribe))
                 .getMqttMessage();
 
         assertThat(suback.getReasonCodes()).hasSize(1_000).allMatch(code -> code.getCode() == 0x83);
@@ -192,7 +187,7 @@ class RefusalsIT {
     @MethodSource("publishes")
     void shouldRefusePublishAndStayConnected(
             String name, int code, String reason, String[] properties, String payload) {
-        Client client = STACK.client(EDGE, "publisher");
+        MqttTestClient client = STACK.client(EDGE, "publisher");
         int before = STACK.records(STACK.topics.publications()).size();
         Mqtt5PubAck puback = catchThrowableOfType(
                         Mqtt5PubAckException.class,
@@ -218,26 +213,26 @@ class RefusalsIT {
                         "too large",
                         0x95,
                         "1001 bytes",
-                        Client.message("a", MqttQos.AT_LEAST_ONCE, "x".repeat(1_001), "entity", "known")),
+                        MqttPackets.message("a", MqttQos.AT_LEAST_ONCE, "x".repeat(1_001), "entity", "known")),
                 Arguments.of(
                         "too large with its user properties",
                         0x95,
                         "payload, topic and properties",
-                        Client.message("a", MqttQos.AT_LEAST_ONCE, "x", properties(40))),
+                        MqttPackets.message("a", MqttQos.AT_LEAST_ONCE, "x", properties(40))),
                 Arguments.of(
                         "$ topic",
                         0x82,
                         "'$'",
-                        Client.message("$hereabouts/n/x", MqttQos.AT_LEAST_ONCE, "x", "entity", "known")),
+                        MqttPackets.message("$hereabouts/n/x", MqttQos.AT_LEAST_ONCE, "x", "entity", "known")),
                 Arguments.of(
                         "$ topic without entity",
                         0x82,
                         "'$'",
-                        Client.message("$hereabouts/n/x", MqttQos.AT_LEAST_ONCE, "x")));
+                        MqttPackets.message("$hereabouts/n/x", MqttQos.AT_LEAST_ONCE, "x")));
     }
 
     private static Mqtt5Publish retained(MqttQos qos, String payload) {
-        return Client.message("a", qos, payload, "entity", "known")
+        return MqttPackets.message("a", qos, payload, "entity", "known")
                 .extend()
                 .retain(true)
                 .build();
@@ -245,27 +240,26 @@ class RefusalsIT {
 
     @Test
     void shouldRefuseToRetainWithoutMemoryButClear() {
-        Client client = STACK.client(EDGE, "publisher");
+        MqttTestClient client = STACK.client(EDGE, "publisher");
         double dropped = STACK.count("hereabouts.edge.dropped", "reason", "refused", "qos", "0");
         int before = STACK.records(STACK.topics.publications()).size();
-        Mqtt5PubAck puback = catchThrowableOfType(
-                        Mqtt5PubAckException.class, () -> client.mqtt.publish(retained(MqttQos.AT_LEAST_ONCE, "x")))
+        Mqtt5PubAck puback = catchThrowableOfType(Mqtt5PubAckException.class, () -> client.blocking()
+                        .publish(retained(MqttQos.AT_LEAST_ONCE, "x")))
                 .getMqttMessage();
         assertThat(puback.getReasonCode().getCode()).isEqualTo(0x97);
         assertThat(puback.getReasonString().orElseThrow().toString()).contains("edge.retained-bytes");
-        client.mqtt.publish(retained(MqttQos.AT_MOST_ONCE, "x"));
-        client.mqtt.publish(retained(MqttQos.AT_LEAST_ONCE, ""));
+        client.blocking().publish(retained(MqttQos.AT_MOST_ONCE, "x"));
+        client.blocking().publish(retained(MqttQos.AT_LEAST_ONCE, ""));
         assertThat(STACK.records(STACK.topics.publications())).hasSize(before + 1);
         assertThat(STACK.count("hereabouts.edge.dropped", "reason", "refused", "qos", "0"))
                 .isEqualTo(dropped + 1);
         assertThat(STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "retained_full"))
                 .isGreaterThanOrEqualTo(2);
 
-        Mqtt5Publish carried = Client.message("carried", MqttQos.AT_LEAST_ONCE, "x");
-        client.mqtt.publish(carried);
-        Mqtt5PubAck without = catchThrowableOfType(
-                        Mqtt5PubAckException.class,
-                        () -> client.mqtt.publish(carried.extend().retain(true).build()))
+        Mqtt5Publish bridged = MqttPackets.message("bridged", MqttQos.AT_LEAST_ONCE, "x");
+        client.blocking().publish(bridged);
+        Mqtt5PubAck without = catchThrowableOfType(Mqtt5PubAckException.class, () -> client.blocking()
+                        .publish(bridged.extend().retain(true).build()))
                 .getMqttMessage();
         assertThat(without.getReasonCode().getCode()).as("without entity").isEqualTo(0x97);
         assertThat(without.getReasonString().orElseThrow().toString()).contains("bridge.topics");
@@ -282,12 +276,14 @@ class RefusalsIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("disconnects")
-    void shouldDisconnectWhereOnlyThatCanSayWhy(String name, int code, String reason, Mqtt5Publish publish) {
-        Client client = STACK.client(EDGE, "publisher");
+    void shouldDisconnectWhereOnlyADisconnectCanGiveTheReason(
+            String name, int code, String reason, Mqtt5Publish publish) {
+        MqttTestClient client = STACK.client(EDGE, "publisher");
         int before = STACK.records(STACK.topics.publications()).size();
-        Throwable failure = catchThrowableOfType(Throwable.class, () -> client.mqtt.publish(publish));
+        Throwable failure =
+                catchThrowableOfType(Throwable.class, () -> client.blocking().publish(publish));
         assertThat(failure).as("no success").isNotNull();
-        Mqtt5Disconnect disconnect = client.disconnect();
+        Mqtt5Disconnect disconnect = client.awaitDisconnect();
         assertThat(disconnect.getReasonCode().getCode()).isEqualTo(code);
         assertThat(disconnect.getReasonString().orElseThrow().toString()).contains(reason);
         assertThat(STACK.records(STACK.topics.publications())).hasSize(before);
@@ -323,10 +319,10 @@ class RefusalsIT {
             boolean retain,
             String[] properties) {
         double before = STACK.count("hereabouts.edge.refused", "packet", "connect", "reason", counted);
-        Client client = new Client(EDGE, "mourner");
-        Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> client.mqtt
+        MqttTestClient client = MqttTestClient.create(EDGE.port(), "mourner");
+        Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> client.blocking()
                 .connectWith()
-                .willPublish(Client.message(topic, MqttQos.AT_LEAST_ONCE, payload, properties)
+                .willPublish(MqttPackets.message(topic, MqttQos.AT_LEAST_ONCE, payload, properties)
                         .extend()
                         .retain(retain)
                         .build())
@@ -342,10 +338,10 @@ class RefusalsIT {
 
     @Test
     void shouldRefuseAWillOnATopicOfTheEdgesOwn() {
-        Client client = new Client(EDGE, "forger");
-        Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> client.mqtt
+        MqttTestClient client = MqttTestClient.create(EDGE.port(), "forger");
+        Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> client.blocking()
                 .connectWith()
-                .willPublish(Client.message("$hereabouts/neighborhoods/here", MqttQos.AT_LEAST_ONCE, "forged"))
+                .willPublish(MqttPackets.message("$hereabouts/neighborhoods/here", MqttQos.AT_LEAST_ONCE, "forged"))
                 .send());
         assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x90);
         assertThat(refused.getMqttMessage().getReasonString().orElseThrow().toString())
@@ -355,24 +351,24 @@ class RefusalsIT {
     @Test
     void shouldCountAPublishToATopicThatBeginsWithDollar() {
         double before = STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "dollar_topic");
-        Client client = STACK.client(EDGE, "dollar");
+        MqttTestClient client = STACK.client(EDGE, "dollar");
 
         client.publish("$hereabouts/neighborhoods/here", MqttQos.AT_MOST_ONCE, "forged");
 
-        assertThat(client.disconnect().getReasonCode().getCode()).isEqualTo(0x82);
+        assertThat(client.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x82);
         assertThat(STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "dollar_topic"))
                 .isEqualTo(before + 1);
     }
 
     /** HiveMQ notes packet ids of QoS 2, and answers those past the edge. */
     @Test
-    void shouldTakeAPacketIdAnewInANewSession() throws Exception {
+    void shouldAcceptAPacketIdAgainInANewSession() throws Exception {
         int before = STACK.records(STACK.topics.publications()).size();
-        byte[] outlives = {0x11, 0, 0, 0, 60};
+        byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
         List<Integer> answers = new ArrayList<>();
         for (int session = 0; session < 3; session++) {
             try (RawMqtt client = new RawMqtt(EDGE.port(), "127.0.0.1")) {
-                client.connect("anew".getBytes(StandardCharsets.UTF_8), "", "", outlives);
+                client.connect("anew".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry);
                 assertThat(client.reason()).isZero();
                 answers.add(client.publishQos2(1, "a", "known", "session " + session));
                 // and is gone without PUBREL

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import io.hereabouts.bridge.SecuredStack.Guest;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -15,19 +16,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sessions of an edge that asks who its clients are, when it is started again. */
+/** Sessions of an edge with authentication, across a restart. */
 class SecuredRestartIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static SecuredStack secured;
 
     @BeforeAll
     static void open() {
-        secured = new SecuredStack(folder);
+        secured = new SecuredStack(directory);
     }
 
     @AfterAll
@@ -41,119 +42,114 @@ class SecuredRestartIT {
     }
 
     /** Leaves a session of alice's, in which a message waits, at an edge, and closes it. */
-    private static void leaveSession(String name, String client) {
-        Edge edge = secured.keeping(name);
-        Guest guest = secured.guest(edge, client, "alice");
-        assertThat(isResumed(guest)).isFalse();
-        assertThat(EdgeStack.stored(client))
-                .as("rights that are on disk before the client is told")
+    private static void leaveSession(String name, String clientId) {
+        Edge edge = secured.persistentEdge(name);
+        MqttTestClient client = secured.client(edge, clientId, "alice");
+        assertThat(isResumed(client)).isFalse();
+        assertThat(EdgeStack.stored(clientId))
+                .as("the ACL is on disk before the CONNACK")
                 .hasSize(1);
-        guest.mqtt.subscribeWith().topicFilter("chat/bob").qos(QOS_1).send();
-        guest.mqtt.disconnect();
-        say(edge, "waits");
+        client.blocking().subscribeWith().topicFilter("chat/bob").qos(QOS_1).send();
+        client.disconnect();
+        publishChat(edge, "waits");
         await().untilAsserted(() ->
-                assertThat(secured.stack.table(secured.stack.topics.sessions())).containsKey(client));
+                assertThat(secured.stack.table(secured.stack.topics.sessions())).containsKey(clientId));
         edge.close();
     }
 
-    private static void say(Edge edge, String text) {
-        Guest bob = secured.guest(edge, "speaker", "bob");
-        bob.mqtt.connect();
-        bob.mqtt
+    private static void publishChat(Edge edge, String text) {
+        MqttTestClient bob = secured.client(edge, "speaker", "bob");
+        bob.connect();
+        bob.blocking()
                 .publishWith()
                 .topic("chat/bob")
                 .qos(QOS_1)
                 .payload(text.getBytes(StandardCharsets.UTF_8))
                 .send();
-        bob.mqtt.disconnect();
+        bob.disconnect();
     }
 
-    private static boolean isResumed(Guest guest) {
-        return guest.mqtt
-                .connectWith()
-                .cleanStart(false)
-                .sessionExpiryInterval(600)
-                .send()
-                .isSessionPresent();
+    private static boolean isResumed(MqttTestClient client) {
+        return client.resumeSession(600);
     }
 
-    private static void assertGets(Guest guest, String text) throws InterruptedException {
-        assertThat(guest.received.poll(10, TimeUnit.SECONDS))
+    private static void assertGets(MqttTestClient client, String text) throws InterruptedException {
+        assertThat(client.received().poll(10, TimeUnit.SECONDS))
                 .isNotNull()
-                .extracting(EdgeStack::payload)
+                .extracting(MqttPackets::payload)
                 .isEqualTo(text);
     }
 
     /** The session is another, in which nothing is subscribed and nothing waits. */
-    private static void assertBeginsAnew(Edge edge, Guest guest) throws InterruptedException {
-        assertThat(isResumed(guest)).isFalse();
-        say(edge, "to nobody");
-        guest.mqtt.subscribeWith().topicFilter("chat/+").qos(QOS_1).send();
-        say(edge, "to those who subscribed anew");
-        assertGets(guest, "to those who subscribed anew");
-        guest.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+    private static void assertNewSession(Edge edge, MqttTestClient client) throws InterruptedException {
+        assertThat(isResumed(client)).isFalse();
+        publishChat(edge, "to nobody");
+        client.blocking().subscribeWith().topicFilter("chat/+").qos(QOS_1).send();
+        publishChat(edge, "to those who subscribed anew");
+        assertGets(client, "to those who subscribed anew");
+        client.endSession();
     }
 
     @Test
-    void shouldGoOnForTheSameUserWithTheSameRightsAndKeepOthersOut() throws Exception {
+    void shouldResumeForTheSameUserWithTheSameAclAndRefuseOthers() throws Exception {
         leaveSession("same", "same-1");
         secured.replace("# the same rights\n" + secured.text());
 
-        Edge second = secured.keeping("same");
-        assertThat(secured.guest(second, "same-1", "bob").connack()).isEqualTo(0x87);
+        Edge second = secured.persistentEdge("same");
+        assertThat(secured.client(second, "same-1", "bob").tryConnect()).isEqualTo(0x87);
         assertThat(secured.refused("connect", "takeover")).isEqualTo(1);
-        Guest again = secured.guest(second, "same-1", "alice");
+        MqttTestClient again = secured.client(second, "same-1", "alice");
         assertThat(isResumed(again)).isTrue();
         assertGets(again, "waits");
-        say(second, "goes on");
+        publishChat(second, "goes on");
         assertGets(again, "goes on");
-        again.mqtt.disconnect();
+        again.disconnect();
         second.close();
 
-        Edge third = secured.keeping("same");
-        Guest later = secured.guest(third, "same-1", "alice");
+        Edge third = secured.persistentEdge("same");
+        MqttTestClient later = secured.client(third, "same-1", "alice");
         assertThat(isResumed(later)).as("after a second restart").isTrue();
-        later.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+        later.endSession();
     }
 
     @Test
-    void shouldKeepANeighborhoodThatTheRightsGrant() throws Exception {
-        Edge first = secured.keeping("near");
-        Guest watcher = secured.guest(first, "near-1", "watcher");
+    void shouldKeepANeighborhoodThatTheAclGrants() throws Exception {
+        Edge first = secured.persistentEdge("near");
+        MqttTestClient watcher = secured.client(first, "near-1", "watcher");
         assertThat(isResumed(watcher)).isFalse();
-        watcher.mqtt
+        watcher.blocking()
                 .subscribeWith()
                 .topicFilter("traffic/#")
                 .qos(QOS_1)
-                .userProperties(EdgeStack.properties("neighborhood", SecuredStack.ZONE))
+                .userProperties(MqttPackets.userProperties("neighborhood", SecuredStack.ZONE))
                 .send();
-        watcher.mqtt.disconnect();
+        watcher.disconnect();
         first.close();
 
-        Edge second = secured.keeping("near");
-        Guest again = secured.guest(second, "near-1", "watcher");
+        Edge second = secured.persistentEdge("near");
+        MqttTestClient again = secured.client(second, "near-1", "watcher");
         assertThat(isResumed(again)).isTrue();
-        Guest root = secured.guest(second, "speaker", "root");
-        root.mqtt.connect();
-        root.mqtt
+        MqttTestClient root = secured.client(second, "speaker", "root");
+        root.connect();
+        root.blocking()
                 .publishWith()
                 .topic("traffic/x")
                 .qos(QOS_1)
-                .userProperties(EdgeStack.properties("entity", "road/7"))
+                .userProperties(MqttPackets.userProperties("entity", "road/7"))
                 .payload("in the zone".getBytes(StandardCharsets.UTF_8))
                 .send();
         assertGets(again, "in the zone");
-        root.mqtt.disconnect();
-        again.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+        root.disconnect();
+        again.endSession();
     }
 
     @Test
-    void shouldEndTheSessionOfAUserWhoHasOtherRightsNow() throws Exception {
+    void shouldEndTheSessionOfAUserWhoseAclHasChanged() throws Exception {
         leaveSession("other", "other-1");
         secured.replace(secured.text().replace("- {topics: 'chat/${username}'}", "- {topics: 'chat/#'}"));
 
-        Edge second = secured.keeping("other");
-        assertBeginsAnew(second, secured.guest(second, "other-1", "alice"));
+        Edge second = secured.persistentEdge("other");
+        assertNewSession(second, secured.client(second, "other-1", "alice"));
     }
 
     @Test
@@ -161,22 +157,22 @@ class SecuredRestartIT {
         secured.replace(secured.text() + "takeover: anyone\n");
         leaveSession("anyone", "anyone-1");
 
-        Edge second = secured.keeping("anyone");
-        assertBeginsAnew(second, secured.guest(second, "anyone-1", "bob"));
+        Edge second = secured.persistentEdge("anyone");
+        assertNewSession(second, secured.client(second, "anyone-1", "bob"));
     }
 
     @Test
-    void shouldEndTheSessionThatWasUsedWithoutRightsMeanwhile() throws Exception {
+    void shouldEndTheSessionThatWasUsedWithoutAuthorizationMeanwhile() throws Exception {
         leaveSession("open", "open-1");
-        Edge open = secured.stack.edge("open", b -> b.sessions(Optional.of(folder.resolve("open"))));
+        Edge open = secured.stack.edge("open", b -> b.sessions(Optional.of(directory.resolve("open"))));
         assertThat(EdgeStack.stored("open-1")).containsExactly("chat/bob");
-        Guest anybody = new Guest(secured.builder("open-1", null, null).serverPort(open.port()));
+        MqttTestClient anybody = MqttTestClient.create(open.port(), "open-1");
         assertThat(isResumed(anybody)).isTrue();
-        anybody.mqtt.subscribeWith().topicFilter("traffic/#").qos(QOS_1).send();
-        anybody.mqtt.disconnect();
+        anybody.blocking().subscribeWith().topicFilter("traffic/#").qos(QOS_1).send();
+        anybody.disconnect();
         open.close();
 
-        Edge second = secured.keeping("open");
-        assertBeginsAnew(second, secured.guest(second, "open-1", "alice"));
+        Edge second = secured.persistentEdge("open");
+        assertNewSession(second, secured.client(second, "open-1", "alice"));
     }
 }

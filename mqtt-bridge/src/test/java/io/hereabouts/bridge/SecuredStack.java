@@ -1,23 +1,19 @@
 package io.hereabouts.bridge;
 
-import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.MqttClientSslConfig;
-import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.MqttWebSocketConfig;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.password4j.BcryptFunction;
 import com.password4j.Password;
-import io.hereabouts.bridge.Listeners.Store;
-import io.hereabouts.bridge.access.Access;
-import io.hereabouts.bridge.access.Tokens;
+import io.hereabouts.bridge.config.Listeners;
+import io.hereabouts.bridge.config.Listeners.Store;
+import io.hereabouts.bridge.config.SecuritySettings;
+import io.hereabouts.bridge.security.Tokens;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.settings.StackSettings.ClientCertificate;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -81,29 +75,29 @@ final class SecuredStack implements AutoCloseable {
     final EdgeStack stack;
     final ScriptedPipeline pipeline;
     final Tokens issuer = new Tokens();
-    final Path folder;
+    final Path directory;
     final Path file;
     final Store server;
     final Store sensor;
     final Store trust;
     final Edge edge;
 
-    SecuredStack(Path folder) {
-        this(folder, new EdgeStack());
+    SecuredStack(Path directory) {
+        this(directory, new EdgeStack());
     }
 
     /** @param stack closed with this */
-    SecuredStack(Path folder, EdgeStack stack) {
+    SecuredStack(Path directory, EdgeStack stack) {
         this.stack = stack;
         this.pipeline = stack.pipeline();
-        this.folder = folder;
-        this.file = folder.resolve("security.yaml");
-        TestKeys keys = new TestKeys(folder);
+        this.directory = directory;
+        this.file = directory.resolve("security.yaml");
+        TestKeys keys = new TestKeys(directory);
         this.server = keys.make("localhost");
         this.sensor = keys.make("sensor-7");
         this.trust = keys.trusting("trust", server, sensor);
         try {
-            Files.writeString(folder.resolve("keys.json"), issuer.keySet());
+            Files.writeString(directory.resolve("keys.json"), issuer.keySet());
             Files.writeString(file, text());
             pipeline.define(EdgeStack.neighborhood(ZONE), "road/7", "road/8");
             write("road/1", "road/major");
@@ -124,7 +118,7 @@ final class SecuredStack implements AutoCloseable {
                 Optional.of(tls),
                 0);
         this.edge = stack.edge("secured", b -> b.listen(listeners)
-                .sessions(Optional.of(folder.resolve("data")))
+                .sessions(Optional.of(directory.resolve("data")))
                 .security(security()));
     }
 
@@ -139,13 +133,13 @@ final class SecuredStack implements AutoCloseable {
     }
 
     /** The same, with sessions that outlive it: to be closed and started again. */
-    Edge keeping(String name) {
+    Edge persistentEdge(String name) {
         return stack.edge(
-                name, b -> b.sessions(Optional.of(folder.resolve(name))).security(security()));
+                name, b -> b.sessions(Optional.of(directory.resolve(name))).security(security()));
     }
 
-    private Optional<Access.Settings> security() {
-        return Optional.of(new Access.Settings(file, Duration.ofMillis(50), true));
+    private Optional<SecuritySettings> security() {
+        return Optional.of(new SecuritySettings(file, Duration.ofMillis(50), true));
     }
 
     /** The security file as it is at first. */
@@ -158,7 +152,7 @@ final class SecuredStack implements AutoCloseable {
     /** Replaces the security file at once, as editors do. */
     void replace(String text) {
         try {
-            Path next = Files.writeString(folder.resolve("next.yaml"), text);
+            Path next = Files.writeString(directory.resolve("next.yaml"), text);
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -184,43 +178,34 @@ final class SecuredStack implements AutoCloseable {
     }
 
     /** A client that is not connected yet. */
-    Guest guest(String id, @Nullable String user, @Nullable String password) {
-        return new Guest(builder(id, user, password));
+    MqttTestClient client(String id, @Nullable String user, @Nullable String password) {
+        return builder(port(MqttListener.TCP), id, user, password).build();
     }
 
     /** One at another edge. */
-    Guest guest(Edge at, String id, String user) {
-        return new Guest(builder(id, user, "secret").serverPort(at.port()));
+    MqttTestClient client(Edge at, String id, String user) {
+        return builder(at.port(), id, user, "secret").build();
     }
 
     /** A client that is. */
-    Guest connected(String id, String user) {
-        Guest guest = guest(id, user, "secret");
-        guest.mqtt.connect();
-        return guest;
+    MqttTestClient connected(String id, String user) {
+        return client(id, user, "secret").connect();
     }
 
-    Mqtt5ClientBuilder builder(String id, @Nullable String user, @Nullable String password) {
-        Mqtt5ClientBuilder builder = MqttClient.builder()
-                .useMqttVersion5()
-                .identifier(id)
-                .serverHost("localhost")
-                .serverPort(port(MqttListener.TCP));
-        if (user == null && password == null) {
-            return builder;
-        }
-        if (user == null) {
-            return builder.simpleAuth()
-                    .password(String.valueOf(password).getBytes(StandardCharsets.UTF_8))
-                    .applySimpleAuth();
-        }
-        var auth = builder.simpleAuth().username(user);
-        return password == null
-                ? auth.applySimpleAuth()
-                : auth.password(password.getBytes(StandardCharsets.UTF_8)).applySimpleAuth();
+    private static MqttTestClient.Builder builder(
+            int port, String id, @Nullable String user, @Nullable String password) {
+        return MqttTestClient.builder(port, id).credentials(user, password);
     }
 
-    UnaryOperator<Mqtt5ClientBuilder> by(MqttListener kind, @Nullable Store key) {
+    /** One that comes by this listener, with this client certificate if there is one. */
+    MqttTestClient client(
+            MqttListener kind, @Nullable Store key, String id, @Nullable String user, @Nullable String password) {
+        return builder(port(MqttListener.TCP), id, user, password)
+                .configure(by(kind, key))
+                .build();
+    }
+
+    private UnaryOperator<Mqtt5ClientBuilder> by(MqttListener kind, @Nullable Store key) {
         return builder -> {
             Mqtt5ClientBuilder next = builder.serverPort(port(kind));
             if (kind == MqttListener.WEBSOCKET || kind == MqttListener.SECURE_WEBSOCKET) {
@@ -233,38 +218,6 @@ final class SecuredStack implements AutoCloseable {
             }
             return next;
         };
-    }
-
-    /** A client that keeps what it gets and why it was disconnected. */
-    static final class Guest implements AutoCloseable {
-        final Mqtt5BlockingClient mqtt;
-        final Mqtt5AsyncClient async;
-        final BlockingQueue<Mqtt5Publish> received = new LinkedBlockingQueue<>();
-        volatile @Nullable Throwable disconnectCause;
-
-        Guest(Mqtt5ClientBuilder builder) {
-            mqtt = builder.addDisconnectedListener(context -> disconnectCause = context.getCause())
-                    .buildBlocking();
-            async = mqtt.toAsync();
-            async.publishes(MqttGlobalPublishFilter.ALL, received::add);
-        }
-
-        /** The code of the CONNACK; 0 if it gets in. */
-        int connack() {
-            try {
-                mqtt.connect();
-                return 0;
-            } catch (Mqtt5ConnAckException e) {
-                return e.getMqttMessage().getReasonCode().getCode();
-            }
-        }
-
-        @Override
-        public void close() {
-            if (mqtt.getState().isConnected()) {
-                mqtt.disconnect();
-            }
-        }
     }
 
     @Override

@@ -1,8 +1,7 @@
 package io.hereabouts.bridge;
 
-import static io.hereabouts.bridge.EdgeStack.Client.message;
-import static io.hereabouts.bridge.EdgeStack.Client.subscribeMessage;
 import static io.hereabouts.bridge.EdgeStack.descriptor;
+import static io.hereabouts.testkit.mqtt.MqttPackets.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -12,23 +11,24 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubRecException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
-import io.hereabouts.bridge.SecuredStack.Guest;
-import io.hereabouts.bridge.access.Audit;
+import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Command;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,15 +37,15 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Who gets in, and who may do what then. */
+/** Authentication and authorization. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecurityIT {
 
     private SecuredStack secured;
 
     @BeforeAll
-    void start(@TempDir Path folder) {
-        secured = new SecuredStack(folder);
+    void start(@TempDir Path directory) {
+        secured = new SecuredStack(directory);
     }
 
     @AfterAll
@@ -53,90 +53,84 @@ class SecurityIT {
         secured.close();
     }
 
-    private static int puback(Guest guest, Mqtt5Publish publish) {
+    private static int puback(MqttTestClient client, Mqtt5Publish publish) {
         try {
-            guest.mqtt.publish(publish);
+            client.blocking().publish(publish);
             return 0;
         } catch (Mqtt5PubAckException e) {
             return e.getMqttMessage().getReasonCode().getCode();
         }
     }
 
-    private static int suback(Guest guest, String filter, String... properties) {
+    private static int suback(MqttTestClient client, String filter, String... properties) {
         try {
-            guest.mqtt.subscribe(subscribeMessage(filter, MqttQos.AT_LEAST_ONCE, properties));
+            client.subscribe(filter, MqttQos.AT_LEAST_ONCE, properties);
             return 0;
         } catch (Mqtt5SubAckException e) {
             return e.getMqttMessage().getReasonCodes().get(0).getCode();
         }
     }
 
-    private static int disconnect(Guest guest) {
-        Throwable cause = await().until(() -> guest.disconnectCause, Objects::nonNull);
-        assertThat(cause).isInstanceOf(Mqtt5DisconnectException.class);
-        return ((Mqtt5DisconnectException) cause)
-                .getMqttMessage()
-                .getReasonCode()
-                .getCode();
+    private static int disconnect(MqttTestClient client) {
+        return client.awaitDisconnect().getReasonCode().getCode();
     }
 
     @Test
     void shouldAdmitByPassword() {
         double before = secured.refused("connect", "bad_credentials");
-        assertThat(secured.guest("c1", "alice", "wrong").connack()).isEqualTo(0x86);
-        assertThat(secured.guest("c1", "nobody", "secret").connack()).isEqualTo(0x86);
-        assertThat(secured.guest("c1", "alice", null).connack()).isEqualTo(0x86);
+        assertThat(secured.client("c1", "alice", "wrong").tryConnect()).isEqualTo(0x86);
+        assertThat(secured.client("c1", "nobody", "secret").tryConnect()).isEqualTo(0x86);
+        assertThat(secured.client("c1", "alice", null).tryConnect()).isEqualTo(0x86);
         assertThat(secured.refused("connect", "bad_credentials")).isEqualTo(before + 3);
-        assertThat(secured.guest("c1", null, null).connack()).isEqualTo(0x87);
+        assertThat(secured.client("c1", null, null).tryConnect()).isEqualTo(0x87);
         assertThat(secured.refused("connect", "no_role")).isPositive();
-        try (Guest alice = secured.guest("c1", "alice", "secret")) {
-            assertThat(alice.connack()).isZero();
+        try (MqttTestClient alice = secured.client("c1", "alice", "secret")) {
+            assertThat(alice.tryConnect()).isZero();
         }
     }
 
     @Test
     void shouldAdmitByTokenUntilItExpires() {
         String token = secured.issuer.token("carol", Instant.now().plusSeconds(3), "driver");
-        Guest carol = secured.guest("t1", null, token);
-        assertThat(carol.connack()).isZero();
+        MqttTestClient carol = secured.client("t1", null, token);
+        assertThat(carol.tryConnect()).isZero();
         assertThat(puback(carol, message("chat/carol", MqttQos.AT_LEAST_ONCE, "x")))
                 .isZero();
         assertThat(puback(carol, message("chat/alice", MqttQos.AT_LEAST_ONCE, "x")))
                 .isEqualTo(0x87);
         assertThat(disconnect(carol)).isEqualTo(0xA0);
-        assertThat(secured.guest("t1", null, token).connack()).isEqualTo(0x86);
+        assertThat(secured.client("t1", null, token).tryConnect()).isEqualTo(0x86);
     }
 
     @Test
     void shouldAdmitByCertificateAndByAnyListener() {
-        Guest sensor = new Guest(secured.by(MqttListener.TLS, secured.sensor).apply(secured.builder("s1", null, null)));
-        assertThat(sensor.connack()).isZero();
+        MqttTestClient sensor = secured.client(MqttListener.TLS, secured.sensor, "s1", null, null);
+        assertThat(sensor.tryConnect()).isZero();
         assertThat(puback(sensor, message("chat/sensor-7", MqttQos.AT_LEAST_ONCE, "x")))
                 .isZero();
         assertThat(puback(sensor, message("chat/other", MqttQos.AT_LEAST_ONCE, "x")))
                 .isEqualTo(0x87);
         sensor.close();
-        Guest lies =
-                new Guest(secured.by(MqttListener.TLS, secured.sensor).apply(secured.builder("s1", "alice", "secret")));
-        assertThat(lies.connack()).isEqualTo(0x86);
+        MqttTestClient lies = secured.client(MqttListener.TLS, secured.sensor, "s1", "alice", "secret");
+        assertThat(lies.tryConnect()).isEqualTo(0x86);
         for (MqttListener kind : MqttListener.values()) {
-            try (Guest alice = new Guest(secured.by(kind, null).apply(secured.builder("l1", "alice", "secret")))) {
-                assertThat(alice.connack()).as(kind.name()).isZero();
+            try (MqttTestClient alice = secured.client(kind, null, "l1", "alice", "secret")) {
+                assertThat(alice.tryConnect()).as(kind.name()).isZero();
                 assertThat(puback(alice, message("chat/alice", MqttQos.AT_LEAST_ONCE, "x")))
                         .as(kind.name())
                         .isZero();
             }
         }
-        Guest stranger = new Guest(secured.by(MqttListener.TLS, new TestKeys(secured.folder).make("stranger"))
-                .apply(secured.builder("s2", null, null)));
-        assertThat(stranger.connack())
+        MqttTestClient stranger =
+                secured.client(MqttListener.TLS, new TestKeys(secured.directory).make("stranger"), "s2", null, null);
+        assertThat(stranger.tryConnect())
                 .as("a certificate that nobody vouches for is none")
                 .isEqualTo(0x87);
     }
 
     @Test
     void shouldKeepPasswordsOffTheDisk() throws IOException {
-        try (Stream<Path> files = Files.walk(secured.folder.resolve("data"))) {
+        try (Stream<Path> files = Files.walk(secured.directory.resolve("data"))) {
             List<Path> all = files.filter(Files::isRegularFile).toList();
             assertThat(all).anyMatch(file -> file.endsWith("config.xml"));
             for (Path file : all) {
@@ -151,68 +145,63 @@ class SecurityIT {
 
     @Test
     void shouldLetNobodyTakeAnotherUsersClientId() {
-        Guest alice = secured.connected("taken", "alice");
+        MqttTestClient alice = secured.connected("taken", "alice");
         assertThat(suback(alice, "chat/bob")).isZero();
-        assertThat(secured.guest("taken", "bob", "wrong").connack()).isEqualTo(0x86);
-        assertThat(secured.guest("taken", "bob", "secret").connack()).isEqualTo(0x87);
+        assertThat(secured.client("taken", "bob", "wrong").tryConnect()).isEqualTo(0x86);
+        assertThat(secured.client("taken", "bob", "secret").tryConnect()).isEqualTo(0x87);
         assertThat(secured.refused("connect", "takeover")).isPositive();
-        try (Guest bob = secured.connected("other", "bob")) {
-            bob.mqtt.publish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "still there?"));
+        try (MqttTestClient bob = secured.connected("other", "bob")) {
+            bob.blocking().publish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "still there?"));
         }
-        await().untilAsserted(() -> assertThat(alice.received).hasSize(1));
-        Guest again = secured.connected("taken", "alice");
+        await().untilAsserted(() -> assertThat(alice.received()).hasSize(1));
+        MqttTestClient again = secured.connected("taken", "alice");
         assertThat(disconnect(alice)).isEqualTo(0x8E);
         again.close();
-        await().untilAsserted(() ->
-                assertThat(secured.guest("taken", "bob", "secret").connack()).isZero());
+        await().untilAsserted(() -> assertThat(
+                        secured.client("taken", "bob", "secret").tryConnect())
+                .isZero());
     }
 
     @Test
     void shouldKeepAClientIdForItsUserOnAllEdges() {
         Edge another = secured.another("another");
-        Guest alice = secured.connected("everywhere", "alice");
+        MqttTestClient alice = secured.connected("everywhere", "alice");
         assertThat(suback(alice, "chat/bob")).isZero();
         await().until(() ->
                 !secured.stack.table(secured.stack.topics.sessions()).isEmpty());
 
-        Guest bob = secured.guest(another, "everywhere", "bob");
-        assertThat(bob.connack()).isZero();
+        MqttTestClient bob = secured.client(another, "everywhere", "bob");
+        assertThat(bob.tryConnect()).isZero();
         assertThat(disconnect(bob)).isEqualTo(0x87);
         assertThat(secured.refused("connection", "takeover")).isEqualTo(1);
-        try (Guest speaker = secured.connected("speaker", "bob")) {
-            speaker.mqtt.publish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "undisturbed"));
+        try (MqttTestClient speaker = secured.connected("speaker", "bob")) {
+            speaker.blocking().publish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "undisturbed"));
         }
-        await().untilAsserted(() -> assertThat(alice.received).hasSize(1));
+        await().untilAsserted(() -> assertThat(alice.received()).hasSize(1));
 
-        Guest again = secured.guest(another, "everywhere", "alice");
-        assertThat(again.connack()).isZero();
+        MqttTestClient again = secured.client(another, "everywhere", "alice");
+        assertThat(again.tryConnect()).isZero();
         assertThat(disconnect(alice)).isEqualTo(0x8E);
-        assertThat(secured.guest(another, "everywhere", "bob").connack()).isEqualTo(0x87);
+        assertThat(secured.client(another, "everywhere", "bob").tryConnect()).isEqualTo(0x87);
         again.close();
     }
 
     @Test
     void shouldKeepASessionForItsUserWhileNobodyIsConnected() {
-        Guest alice = secured.guest("session", "alice", "secret");
-        alice.mqtt.connectWith().sessionExpiryInterval(60).send();
-        alice.mqtt.disconnect();
-        assertThat(secured.guest("session", "bob", "secret").connack()).isEqualTo(0x87);
-        Guest again = secured.guest("session", "alice", "secret");
-        assertThat(again.mqtt
-                        .connectWith()
-                        .cleanStart(false)
-                        .sessionExpiryInterval(0)
-                        .send()
-                        .isSessionPresent())
-                .isTrue();
+        MqttTestClient alice = secured.client("session", "alice", "secret");
+        alice.startSession(60);
+        alice.disconnect();
+        assertThat(secured.client("session", "bob", "secret").tryConnect()).isEqualTo(0x87);
+        MqttTestClient again = secured.client("session", "alice", "secret");
+        assertThat(again.resumeSession(0)).isTrue();
         again.close();
     }
 
     @Test
     void shouldGrantPublishingByTopicEntityAndCategory() {
         double denied = secured.refused("publish", "not_authorized");
-        try (Guest alice = secured.connected("p1", "alice");
-                Guest works = secured.connected("p2", "works")) {
+        try (MqttTestClient alice = secured.connected("p1", "alice");
+                MqttTestClient works = secured.connected("p2", "works")) {
             MqttQos qos = MqttQos.AT_LEAST_ONCE;
             assertThat(puback(alice, message("traffic/alice/a", qos, "x", "entity", "vehicle/alice")))
                     .isZero();
@@ -231,29 +220,29 @@ class SecurityIT {
                     .isEqualTo(0x87);
             assertThat(secured.refused("publish", "not_authorized")).isEqualTo(denied + 6);
 
-            alice.mqtt.publish(message("chat/bob", MqttQos.AT_MOST_ONCE, "x"));
+            alice.blocking().publish(message("chat/bob", MqttQos.AT_MOST_ONCE, "x"));
             await().until(() -> secured.refused("publish", "not_authorized") == denied + 7);
-            Mqtt5PubRecException refused = catchThrowableOfType(
-                    Mqtt5PubRecException.class,
-                    () -> alice.mqtt.publish(message("chat/bob", MqttQos.EXACTLY_ONCE, "x")));
+            Mqtt5PubRecException refused = catchThrowableOfType(Mqtt5PubRecException.class, () -> alice.blocking()
+                    .publish(message("chat/bob", MqttQos.EXACTLY_ONCE, "x")));
             assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x87);
-            assertThat(alice.mqtt.getState().isConnected()).isTrue();
+            assertThat(alice.isConnected()).isTrue();
         }
     }
 
     @Test
-    void shouldWriteALineForEachDenial() {
+    void shouldWriteAnAuditLineForEachDenial() {
         Logger logger = (Logger) LoggerFactory.getLogger(Audit.LOGGER);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         logger.addAppender(lines);
-        try (Guest alice = secured.connected("audited-2", "alice")) {
-            assertThat(secured.guest("audited-1", "alice", "wrong").connack()).isEqualTo(0x86);
+        try (MqttTestClient alice = secured.connected("audited-2", "alice")) {
+            assertThat(secured.client("audited-1", "alice", "wrong").tryConnect())
+                    .isEqualTo(0x86);
             assertThat(puback(alice, message("chat/bob", MqttQos.AT_LEAST_ONCE, "x")))
                     .isEqualTo(0x87);
             assertThat(suback(alice, "traffic/#")).isEqualTo(0x87);
-            Guest mourner = secured.guest("audited-3", "alice", "secret");
-            Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> mourner.mqtt
+            MqttTestClient withWill = secured.client("audited-3", "alice", "secret");
+            Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> withWill.blocking()
                     .connectWith()
                     .willPublish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "x"))
                     .send());
@@ -274,7 +263,7 @@ class SecurityIT {
     @Test
     void shouldGrantPublishingByNeighborhood() {
         MqttQos qos = MqttQos.AT_LEAST_ONCE;
-        try (Guest works = secured.connected("z1", "works")) {
+        try (MqttTestClient works = secured.connected("z1", "works")) {
             await().untilAsserted(() -> assertThat(puback(works, message("zone/a", qos, "x", "entity", "road/7")))
                     .isZero());
             assertThat(puback(works, message("zone/a", qos, "x", "entity", "road/8")))
@@ -294,7 +283,7 @@ class SecurityIT {
     void shouldGrantSubscribingByTopicAndNeighborhood() {
         double denied = secured.refused("subscribe", "not_authorized");
         String parking = descriptor("zone/18").replace("detector", "parking/lot");
-        try (Guest watcher = secured.connected("w1", "watcher")) {
+        try (MqttTestClient watcher = secured.connected("w1", "watcher")) {
             assertThat(suback(watcher, "traffic/#", "neighborhood", SecuredStack.ZONE))
                     .isZero();
             assertThat(suback(watcher, "parking/#", "neighborhood", parking)).isZero();
@@ -313,7 +302,7 @@ class SecurityIT {
             assertThat(suback(watcher, "#")).isEqualTo(0x87);
             assertThat(secured.refused("subscribe", "not_authorized")).isEqualTo(denied + 7);
 
-            Mqtt5SubAck mixed = catchThrowableOfType(Mqtt5SubAckException.class, () -> watcher.mqtt
+            Mqtt5SubAck mixed = catchThrowableOfType(Mqtt5SubAckException.class, () -> watcher.blocking()
                             .subscribeWith()
                             .addSubscription()
                             .topicFilter("chat/x")
@@ -334,12 +323,12 @@ class SecurityIT {
     @Test
     void shouldLetNoClientIdWidenAGrant() {
         for (String id : List.of("#", "+", "a/b", "own/#")) {
-            try (Guest alice = secured.connected(id, "alice")) {
+            try (MqttTestClient alice = secured.connected(id, "alice")) {
                 assertThat(suback(alice, "own/" + id)).as(id).isEqualTo(0x87);
                 assertThat(suback(alice, "own/x")).as(id).isEqualTo(0x87);
             }
         }
-        try (Guest alice = secured.connected("mine", "alice")) {
+        try (MqttTestClient alice = secured.connected("mine", "alice")) {
             assertThat(suback(alice, "own/mine")).isZero();
         }
     }
@@ -348,8 +337,8 @@ class SecurityIT {
     void shouldGrantWillsAboutEntitiesAtConnect() {
         String topic = "traffic/alice/will";
         for (String[] will : new String[][] {{topic, "vehicle/bob"}, {"traffic/bob/will", "vehicle/alice"}}) {
-            Guest denied = secured.guest("will", "alice", "secret");
-            Mqtt5ConnAckException refusal = catchThrowableOfType(Mqtt5ConnAckException.class, () -> denied.mqtt
+            MqttTestClient denied = secured.client("will", "alice", "secret");
+            Mqtt5ConnAckException refusal = catchThrowableOfType(Mqtt5ConnAckException.class, () -> denied.blocking()
                     .connectWith()
                     .willPublish(message(will[0], MqttQos.AT_LEAST_ONCE, "denied", "entity", will[1]))
                     .send());
@@ -357,17 +346,15 @@ class SecurityIT {
             assertThat(refusal.getMqttMessage().getReasonString().orElseThrow().toString())
                     .endsWith("will: not authorized to publish to " + will[0] + " about " + will[1]);
         }
-        Guest granted = secured.guest("will", "alice", "secret");
-        granted.mqtt
+        MqttTestClient granted = secured.client("will", "alice", "secret");
+        granted.blocking()
                 .connectWith()
                 .willPublish(message(topic, MqttQos.AT_LEAST_ONCE, "granted", "entity", "vehicle/alice"))
                 .send();
         assertThat(secured.stack.table(secured.stack.topics.wills())).hasSize(1);
-        granted.mqtt
+        granted.blocking()
                 .disconnectWith()
-                .reasonCode(
-                        com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
-                                .DISCONNECT_WITH_WILL_MESSAGE)
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                 .send();
         await().until(() -> secured.stack.table(secured.stack.topics.wills()).isEmpty());
         assertThat(secured.stack.records(secured.stack.topics.publications()).stream()
@@ -379,7 +366,7 @@ class SecurityIT {
     }
 
     @Test
-    void shouldTellWhichEntitiesThereAreOnlyToWhoMaySpeakForThem() {
+    void shouldRevealWhichEntitiesExistOnlyToAuthorizedClients() {
         Edge strict = secured.strict("strict");
         assertThat(refusedWill(strict, "nobody", "road/404"))
                 .startsWith("BAD_USER_NAME_OR_PASSWORD")
@@ -392,19 +379,19 @@ class SecurityIT {
 
     /** Reason code and reason string, without the entity's id. */
     private String refusedWill(Edge at, String user, String entity) {
-        Guest guest = secured.guest(at, "probe", user);
+        MqttTestClient client = secured.client(at, "probe", user);
         Mqtt5Publish will = message("traffic/alice/will", MqttQos.AT_LEAST_ONCE, "x", "entity", entity);
         Mqtt5ConnAck answer = catchThrowableOfType(
                         Mqtt5ConnAckException.class,
-                        () -> guest.mqtt.connectWith().willPublish(will).send())
+                        () -> client.blocking().connectWith().willPublish(will).send())
                 .getMqttMessage();
         return (answer.getReasonCode() + " " + answer.getReasonString()).replace(entity, "");
     }
 
     @Test
     void shouldGrantWillsAtConnect() {
-        Guest denied = secured.guest("will", "alice", "secret");
-        Mqtt5ConnAckException refusal = catchThrowableOfType(Mqtt5ConnAckException.class, () -> denied.mqtt
+        MqttTestClient denied = secured.client("will", "alice", "secret");
+        Mqtt5ConnAckException refusal = catchThrowableOfType(Mqtt5ConnAckException.class, () -> denied.blocking()
                 .connectWith()
                 .willPublish()
                 .topic("chat/bob")
@@ -414,55 +401,53 @@ class SecurityIT {
         assertThat(refusal.getMqttMessage().getReasonString().orElseThrow().toString())
                 .contains("will: not authorized to publish to chat/bob");
         assertThat(secured.refused("connect", "will_not_authorized")).isPositive();
-        try (Guest watcher = secured.connected("w2", "watcher")) {
+        try (MqttTestClient watcher = secured.connected("w2", "watcher")) {
             assertThat(suback(watcher, "chat/+")).isZero();
-            Guest granted = secured.guest("will", "alice", "secret");
-            granted.mqtt
+            MqttTestClient granted = secured.client("will", "alice", "secret");
+            granted.blocking()
                     .connectWith()
                     .willPublish()
                     .topic("chat/alice")
                     .payload("gone".getBytes(StandardCharsets.UTF_8))
                     .applyWillPublish()
                     .send();
-            granted.mqtt
+            granted.blocking()
                     .disconnectWith()
-                    .reasonCode(
-                            com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
-                                    .DISCONNECT_WITH_WILL_MESSAGE)
+                    .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                     .send();
-            await().untilAsserted(() -> assertThat(watcher.received.stream().map(EdgeStack::payload))
+            await().untilAsserted(() -> assertThat(watcher.received().stream().map(MqttPackets::payload))
                     .contains("gone"));
         }
     }
 
     @Test
-    void shouldFollowTheFile() {
+    void shouldReloadTheSecurityFile() {
         String first = secured.text();
-        try (Guest alice = secured.connected("f1", "alice");
-                Guest bob = secured.connected("f2", "bob");
-                Guest watcher = secured.connected("f3", "watcher")) {
-            Guest offline = secured.guest("f4", "watcher", "secret");
-            offline.mqtt.connectWith().sessionExpiryInterval(600).send();
+        try (MqttTestClient alice = secured.connected("f1", "alice");
+                MqttTestClient bob = secured.connected("f2", "bob");
+                MqttTestClient watcher = secured.connected("f3", "watcher")) {
+            MqttTestClient offline = secured.client("f4", "watcher", "secret");
+            offline.startSession(600);
             assertThat(suback(offline, "chat/+")).isZero();
-            offline.mqtt.disconnect();
+            offline.disconnect();
 
             double refused = secured.stack.count("hereabouts.edge.security.reloads", "outcome", "refused");
             secured.replace(first.replace("roles: [all]}", "roles: [everything]}"));
             await().until(() ->
                     secured.stack.count("hereabouts.edge.security.reloads", "outcome", "refused") == refused + 1);
-            assertThat(secured.guest("f5", "root", "secret").connack())
+            assertThat(secured.client("f5", "root", "secret").tryConnect())
                     .as("what it said before holds")
                     .isZero();
-            assertThat(alice.mqtt.getState().isConnected()).isTrue();
+            assertThat(alice.isConnected()).isTrue();
 
             String hashOfNow = first.replaceAll("(?m)^  bob:.*\n", "").replace("topics: chat/+", "topics: chat/x");
             secured.replace(hashOfNow);
             assertThat(disconnect(bob)).isEqualTo(0x87);
             assertThat(disconnect(watcher)).isIn(0x87, 0x98);
-            assertThat(secured.guest("f2", "bob", "secret").connack()).isEqualTo(0x86);
-            Guest again = secured.guest("f4", "watcher", "secret");
-            assertThat(again.mqtt.connectWith().cleanStart(false).send().isSessionPresent())
-                    .as("what was granted by other rights")
+            assertThat(secured.client("f2", "bob", "secret").tryConnect()).isEqualTo(0x86);
+            MqttTestClient again = secured.client("f4", "watcher", "secret");
+            assertThat(again.resumeSession(0))
+                    .as("what was granted by another ACL")
                     .isFalse();
             assertThat(suback(again, "chat/x")).isZero();
             again.close();
@@ -476,7 +461,7 @@ class SecurityIT {
     @Test
     void shouldServeMosquittoByTlsAndToken() throws Exception {
         String token = secured.issuer.token("dora", Instant.now().plusSeconds(60), "driver");
-        Path certificate = new TestKeys(secured.folder).pem(secured.server);
+        Path certificate = new TestKeys(secured.directory).pem(secured.server);
         List<String> ours = List.of(
                 "mosquitto_pub",
                 "-V",
@@ -493,23 +478,18 @@ class SecurityIT {
                 "hello",
                 "-u",
                 "dora");
-        try (Guest watcher = secured.connected("w3", "watcher")) {
+        try (MqttTestClient watcher = secured.connected("w3", "watcher")) {
             assertThat(suback(watcher, "chat/+")).isZero();
             assertThat(run(ours, "-P", token, "-t", "chat/dora")).isEmpty();
             assertThat(run(ours, "-P", token, "-t", "chat/alice")).contains("ot authorized");
             assertThat(run(ours, "-P", token + "x", "-t", "chat/dora")).contains("assword");
-            await().untilAsserted(() -> assertThat(watcher.received.stream().map(EdgeStack::payload))
+            await().untilAsserted(() -> assertThat(watcher.received().stream().map(MqttPackets::payload))
                     .containsExactly("hello"));
         }
     }
 
-    private static String run(List<String> command, String... more) throws Exception {
-        Process process = new ProcessBuilder(
-                        Stream.concat(command.stream(), Stream.of(more)).toList())
-                .redirectErrorStream(true)
-                .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        process.waitFor();
-        return said;
+    private static String run(List<String> command, String... more) {
+        return Command.run(Stream.concat(command.stream(), Stream.of(more)).toList())
+                .output();
     }
 }

@@ -7,12 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sessions of an edge that keeps them, when it is started again. */
+/** Persistent sessions across a restart of their edge. */
 class SessionRestartIT {
 
     private static final String ONE = descriptor("zone/1");
@@ -38,7 +39,7 @@ class SessionRestartIT {
     private static final MqttQos QOS_2 = MqttQos.EXACTLY_ONCE;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final EdgeStack stack = new EdgeStack();
     private final ScriptedPipeline pipeline = stack.pipeline();
@@ -53,42 +54,33 @@ class SessionRestartIT {
         stack.close();
     }
 
-    private static Client resume(Edge edge, String id) {
-        Client client = new Client(edge, id);
-        assertThat(client.mqtt
-                        .connectWith()
-                        .cleanStart(false)
-                        .sessionExpiryInterval(3_600)
-                        .send()
-                        .isSessionPresent())
-                .as("session of " + id)
-                .isTrue();
+    private static MqttTestClient resume(Edge edge, String id) {
+        MqttTestClient client = MqttTestClient.create(edge.port(), id);
+        assertThat(client.resumeSession(3_600)).as("session of " + id).isTrue();
         return client;
     }
 
-    private static Client sleeper(Edge edge, String id) {
-        Client client = new Client(edge, id);
-        client.mqtt.connectWith().sessionExpiryInterval(3_600).send();
-        return client;
+    private static MqttTestClient persistent(Edge edge, String id) {
+        return MqttTestClient.create(edge.port(), id).startSession(3_600);
     }
 
     @Test
     void shouldDeliverInOrderWhatCameWhileTheEdgeWasDown() {
-        Edge first = stack.keeping(folder);
-        Client sleeper = sleeper(first, "sleeper");
-        sleeper.subscribe("t", QOS_2, "neighborhood", ONE, "neighborhood-id", "here");
-        sleeper.subscribe("p/+", QOS_1);
-        sleeper.subscribe("$hereabouts/neighborhoods/#", QOS_1);
-        sleeper.mqtt.disconnect();
-        Client publisher = stack.client(stack.edge("other"), "p");
+        Edge first = stack.persistentEdge(directory);
+        MqttTestClient persistent = persistent(first, "offline");
+        persistent.subscribe("t", QOS_2, "neighborhood", ONE, "neighborhood-id", "here");
+        persistent.subscribe("p/+", QOS_1);
+        persistent.subscribe("$hereabouts/neighborhoods/#", QOS_1);
+        persistent.disconnect();
+        MqttTestClient publisher = stack.client(stack.edge("other"), "p");
         publish(publisher, 0, 300);
-        await().untilAsserted(() -> assertThat(reached()).isEqualTo(300));
+        await().untilAsserted(() -> assertThat(queued()).isEqualTo(300));
         first.close();
         assertThat(stack.table(stack.topics.subscriptions())).hasSize(2);
         publish(publisher, 300, 600);
 
-        Edge second = stack.keeping(folder);
-        Client again = resume(second, "sleeper");
+        Edge second = stack.persistentEdge(directory);
+        MqttTestClient again = resume(second, "offline");
         await().until(() -> numbers(again).size() >= 600);
         publish(publisher, 600, 610);
         publisher.publish("p/x", QOS_1, "plain", "entity", "nobody knows it");
@@ -99,14 +91,14 @@ class SessionRestartIT {
                 .isSorted()
                 .doesNotHaveDuplicates();
         assertThat(numbers(again))
-                .as("all, none twice")
+                .as("all, no duplicates")
                 .containsExactlyInAnyOrderElementsOf(
                         IntStream.range(0, 610).boxed().toList());
         assertThat(stack.count("hereabouts.edge.repaired", "kind", "untold")).isEqualTo(1);
-        again.mqtt.unsubscribeWith().topicFilter("t").send();
+        again.blocking().unsubscribeWith().topicFilter("t").send();
         await().untilAsserted(() ->
                 assertThat(stack.table(stack.topics.subscriptions())).hasSize(1));
-        again.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+        again.endSession();
         await().untilAsserted(() ->
                 assertThat(stack.table(stack.topics.subscriptions())).isEmpty());
         await().untilAsserted(
@@ -118,46 +110,46 @@ class SessionRestartIT {
         int clients = 8;
         byte[] incompressible = new byte[1_000_000];
         new Random(1).nextBytes(incompressible);
-        Edge first = stack.keeping(folder);
+        Edge first = stack.persistentEdge(directory);
         for (int c = 0; c < clients; c++) {
-            Client sleeper = sleeper(first, "sleeper-" + c);
-            sleeper.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "name-" + c);
-            sleeper.mqtt.disconnect();
+            MqttTestClient persistent = persistent(first, "offline-" + c);
+            persistent.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "name-" + c);
+            persistent.disconnect();
         }
 
         stack.client(first, "p")
-                .mqtt
-                .publish(Client.message("t", QOS_1, "", "entity", "a1")
+                .blocking()
+                .publish(MqttPackets.message("t", QOS_1, "", "entity", "a1")
                         .extend()
                         .payload(incompressible)
                         .build());
-        await().untilAsserted(() -> assertThat(reached()).isEqualTo(clients));
+        await().untilAsserted(() -> assertThat(queued()).isEqualTo(clients));
         first.close();
 
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             assertThat(files.filter(file -> file.toString().contains("publish_payload_store"))
                             .mapToLong(file -> file.toFile().length())
                             .sum())
                     .as("bytes of HiveMQ's payload store")
                     .isBetween(1L * incompressible.length, 3L * incompressible.length);
         }
-        Edge second = stack.keeping(folder);
+        Edge second = stack.persistentEdge(directory);
         for (int c = 0; c < clients; c++) {
-            Client again = resume(second, "sleeper-" + c);
-            Mqtt5Publish copy = await().until(again.received::poll, Objects::nonNull);
+            MqttTestClient again = resume(second, "offline-" + c);
+            Mqtt5Publish copy = await().until(again.received()::poll, Objects::nonNull);
             assertThat(copy.getPayloadAsBytes()).isEqualTo(incompressible);
-            assertThat(EdgeStack.property(copy, "neighborhood-id")).containsExactly("name-" + c);
-            again.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+            assertThat(MqttPackets.propertyValues(copy, "neighborhood-id")).containsExactly("name-" + c);
+            again.endSession();
         }
     }
 
     @Test
-    void shouldGoOnWhereAClientWasInTheMiddleOfItsLastMessage() throws Exception {
-        Edge first = stack.keeping(folder);
-        Client publisher = stack.client(first, "p");
+    void shouldResumeAClientThatWasInTheMiddleOfAQos2Exchange() throws Exception {
+        Edge first = stack.persistentEdge(directory);
+        MqttTestClient publisher = stack.client(first, "p");
         try (RawMqtt leaves = new RawMqtt(first.port(), "127.0.0.1")) {
-            byte[] outlives = {0x11, 0, 0, 0, 60};
-            leaves.connect("leaves".getBytes(StandardCharsets.UTF_8), "", "", outlives);
+            byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
+            leaves.connect("leaves".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry);
             assertThat(leaves.reason()).isZero();
             leaves.subscribe(new byte[0], "p", 2);
             assertThat(leaves.granted(1)).containsExactly(2);
@@ -168,22 +160,22 @@ class SessionRestartIT {
         }
         first.close();
 
-        Edge second = stack.keeping(folder);
+        Edge second = stack.persistentEdge(directory);
         stack.client(second, "p").publish("p", QOS_1, "new");
 
-        Client again = resume(second, "leaves");
+        MqttTestClient again = resume(second, "leaves");
         await().untilAsserted(() -> assertThat(again.payloads()).containsExactly("new"));
     }
 
     @Test
     void shouldKeepThePublicationIdOfAQos2PublishUntilItIsReleasedWhateverDupSays() throws Exception {
-        Edge first = stack.keeping(folder);
+        Edge first = stack.persistentEdge(directory);
         assertThat(RawMqtt.inSession(first, true, "t", "x", "same")).isZero();
         first.close();
 
-        try (RawMqtt back = new RawMqtt(stack.keeping(folder).port(), "127.0.0.1")) {
-            byte[] outlives = {0x11, 0, 0, 0, 60};
-            back.connect("in session".getBytes(StandardCharsets.UTF_8), "", "", outlives, false);
+        try (RawMqtt back = new RawMqtt(stack.persistentEdge(directory).port(), "127.0.0.1")) {
+            byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
+            back.connect("in session".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry, false);
             assertThat(back.reason()).isZero();
             assertThat(back.publishAgain(2, 1, "t", "x", "same")).isZero();
             back.release(1);
@@ -202,22 +194,22 @@ class SessionRestartIT {
 
     @Test
     void shouldGiveUpSessionsThatGoToAnotherEdgeBeforeOrAfterTheRestart() {
-        Edge first = stack.keeping(folder);
+        Edge first = stack.persistentEdge(directory);
         for (String id : List.of("before", "after")) {
-            Client client = sleeper(first, id);
+            MqttTestClient client = persistent(first, id);
             client.subscribe("t", QOS_1, "neighborhood", ONE);
             client.subscribe("p", QOS_1);
-            client.mqtt.disconnect();
+            client.disconnect();
         }
         first.close();
         assertThat(stack.table(stack.topics.sessions()))
                 .as("claims of sessions that are kept")
                 .containsOnlyKeys("before", "after");
         Edge other = stack.edge("other");
-        Client before = sleeper(other, "before");
+        MqttTestClient before = persistent(other, "before");
         await().untilAsserted(() -> assertThat(claimOf("before")).isEqualTo("other"));
 
-        stack.keeping(folder);
+        stack.persistentEdge(directory);
 
         await().untilAsserted(() -> assertThat(
                         stack.table(stack.topics.subscriptions()).keySet())
@@ -227,14 +219,14 @@ class SessionRestartIT {
                 .as("of the edge that was started last")
                 .isEmpty();
         await().untilAsserted(() -> assertThat(claimOf("after")).isEqualTo("e"));
-        assertThat(before.mqtt.getState().isConnected()).isTrue();
+        assertThat(before.isConnected()).isTrue();
 
-        Client after = sleeper(other, "after");
+        MqttTestClient after = persistent(other, "after");
         await().untilAsserted(() ->
                 assertThat(stack.table(stack.topics.subscriptions())).isEmpty());
         assertThat(claimOf("before")).isEqualTo("other");
-        for (Client client : List.of(before, after)) {
-            client.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+        for (MqttTestClient client : List.of(before, after)) {
+            client.endSession();
         }
         await().untilAsserted(
                         () -> assertThat(stack.table(stack.topics.sessions())).isEmpty());
@@ -254,24 +246,25 @@ class SessionRestartIT {
                 .orElse("");
     }
 
-    private void publish(Client publisher, int from, int to) {
+    private void publish(MqttTestClient publisher, int from, int to) {
         List<CompletableFuture<?>> acknowledged = new ArrayList<>();
         for (int i = from; i < to; i++) {
-            acknowledged.add(publisher.async.publish(
-                    Client.message("t", i % 2 == 0 ? QOS_1 : QOS_2, String.valueOf(i), "entity", "a1")));
+            acknowledged.add(publisher
+                    .async()
+                    .publish(MqttPackets.message("t", i % 2 == 0 ? QOS_1 : QOS_2, String.valueOf(i), "entity", "a1")));
         }
         acknowledged.forEach(CompletableFuture::join);
     }
 
-    private static List<Integer> numbers(Client client) {
+    private static List<Integer> numbers(MqttTestClient client) {
         return client.payloads().stream()
                 .filter(p -> p.matches("\\d+"))
                 .map(Integer::valueOf)
                 .toList();
     }
 
-    /** How many deliveries have come to HiveMQ for a client that is away: it has so many messages queued. */
-    private double reached() {
+    /** How many messages HiveMQ has queued for offline sessions. */
+    private double queued() {
         return stack.registry.find("hereabouts.edge.in.flight").gauges().stream()
                 .mapToDouble(g -> g.value())
                 .sum();

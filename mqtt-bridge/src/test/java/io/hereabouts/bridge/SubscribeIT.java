@@ -2,21 +2,23 @@ package io.hereabouts.bridge;
 
 import static io.hereabouts.bridge.EdgeStack.descriptor;
 import static io.hereabouts.bridge.EdgeStack.neighborhood;
-import static io.hereabouts.bridge.EdgeStack.property;
+import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.Mqtt5Unsubscribe;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAck;
-import io.hereabouts.bridge.EdgeStack.Client;
 import io.hereabouts.bridge.ScriptedPipeline.Refusal;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,25 +54,9 @@ class SubscribeIT {
     }
 
     private Edge edge(Duration subscribeTimeout) {
-        EdgeConfig.Limits d = EdgeConfig.Limits.DEFAULT;
-        return stack.edge(
-                "e",
-                b -> b.limits(new EdgeConfig.Limits(
-                        d.publishTimeout(),
-                        subscribeTimeout,
-                        Duration.ofMillis(300),
-                        d.heartbeat(),
-                        d.compare(),
-                        d.window(),
-                        d.queue(),
-                        d.pendingBytes(),
-                        d.backpressureBytes(),
-                        d.qos0Bytes(),
-                        d.maxPayloadBytes(),
-                        4 << 20,
-                        d.receiveMaximum(),
-                        d.plainQueue(),
-                        d.retainedBytes())));
+        return stack.edge("e", b -> b.subscribeTimeout(subscribeTimeout)
+                .retry(Duration.ofMillis(300))
+                .maxPacket(4 << 20));
     }
 
     private static Mqtt5SubAck refused(Runnable subscribe) {
@@ -87,9 +73,9 @@ class SubscribeIT {
     @Test
     void shouldSendSubackOnlyWhenEveryPartitionHasApplied() {
         pipeline.sendApplied = false;
-        Client client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
         CompletableFuture<Mqtt5SubAck> suback =
-                client.async.subscribe(Client.subscribeMessage("t/#", QOS_1, "neighborhood", ONE));
+                client.async().subscribe(MqttPackets.subscription("t/#", QOS_1, "neighborhood", ONE));
         await().until(() -> pipeline.requests.size() >= 3);
         assertThat(suback).as("resolved, repeated, not applied").isNotDone();
         assertThat(EdgeStack.stored("c")).isEmpty();
@@ -107,11 +93,11 @@ class SubscribeIT {
     @Test
     void shouldRefuseWhatIsNotActiveInTimeAndLeaveNothing() {
         pipeline.silentFor.add(N1);
-        Client client = stack.client(edge(Duration.ofSeconds(1)), "c");
+        MqttTestClient client = stack.client(edge(Duration.ofSeconds(1)), "c");
         Mqtt5SubAck suback = refused(() -> client.subscribe("t", QOS_1, "neighborhood", ONE));
         assertThat(suback.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED);
         assertThat(suback.getReasonString().orElseThrow().toString()).contains("the resolver has not answered");
-        assertThat(client.mqtt.getState().isConnected()).isTrue();
+        assertThat(client.isConnected()).isTrue();
         assertThat(EdgeStack.stored("c")).isEmpty();
         awaitNothingLeft();
     }
@@ -119,32 +105,33 @@ class SubscribeIT {
     @Test
     void shouldNotLetTheKeepAliveRunOutWhileItWaits() {
         pipeline.silentFor.add(N1);
-        Client client = new Client(edge(Duration.ofSeconds(60)), "c");
-        client.mqtt.connectWith().keepAlive(4).send();
+        MqttTestClient client =
+                MqttTestClient.create(edge(Duration.ofSeconds(60)).port(), "c");
+        client.blocking().connectWith().keepAlive(4).send();
         Mqtt5SubAck suback = refused(() -> client.subscribe("t", QOS_1, "neighborhood", ONE));
         assertThat(suback.getReasonString().orElseThrow().toString()).contains("after 2000 ms");
-        assertThat(client.mqtt.getState().isConnected()).isTrue();
+        assertThat(client.isConnected()).isTrue();
         client.close();
     }
 
     @Test
     void shouldLeaveNothingOfAClientThatGoesWhileItWaits() {
         pipeline.silentFor.add(N1);
-        Client client = stack.client(edge(Duration.ofSeconds(3)), "c");
+        MqttTestClient client = stack.client(edge(Duration.ofSeconds(3)), "c");
         CompletableFuture<Mqtt5SubAck> suback =
-                client.async.subscribe(Client.subscribeMessage("t", QOS_1, "neighborhood", ONE));
+                client.async().subscribe(MqttPackets.subscription("t", QOS_1, "neighborhood", ONE));
         await().until(() -> !pipeline.interests().isEmpty());
-        client.mqtt.disconnect();
+        client.disconnect();
         awaitNothingLeft();
         assertThat(suback).isCompletedExceptionally();
         pipeline.silentFor.clear();
-        client.mqtt.connect();
+        client.connect();
         assertThat(EdgeStack.stored("c")).isEmpty();
     }
 
     @Test
     void shouldReplaceMakeBeforeBreakAndKeepTheOldOneWhenRefused() {
-        Client client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
         client.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "id");
         pipeline.refusals.put(N2, new Refusal(0x97, "busy"));
         Mqtt5SubAck suback = refused(() -> client.subscribe("t", QOS_1, "neighborhood", TWO, "neighborhood-id", "id"));
@@ -166,39 +153,41 @@ class SubscribeIT {
     @Test
     void shouldShareOneInterestAndReleaseItWithTheLastClient() {
         Edge edge = edge(Duration.ofSeconds(60));
-        Client first = stack.client(edge, "first");
-        Client second = stack.client(edge, "second");
+        MqttTestClient first = stack.client(edge, "first");
+        MqttTestClient second = stack.client(edge, "second");
         first.subscribe("t", QOS_1, "neighborhood", ONE);
         int requests = pipeline.requests.size();
         second.subscribe("t", QOS_1, "neighborhood", ONE);
         assertThat(pipeline.requests).hasSize(requests);
-        first.mqtt.disconnect();
+        first.disconnect();
         await().untilAsserted(() ->
                 assertThat(stack.table(stack.topics.subscriptions())).hasSize(1));
         assertThat(stack.table(stack.topics.interests())).hasSize(1);
         second.publish("t", QOS_1, "x", "entity", "a1");
         await().untilAsserted(() -> assertThat(second.payloads()).containsExactly("x"));
-        second.mqtt.disconnect();
+        second.disconnect();
         awaitNothingLeft();
     }
 
     @Test
     void shouldHoldSeveralNeighborhoodsOnOneFilterAndUnsubscribeThemById() {
-        Client client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
         client.subscribe("t", MqttQos.AT_MOST_ONCE, "neighborhood", ONE, "neighborhood-id", "one");
         Mqtt5SubAck granted =
                 client.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", TWO, "neighborhood-id", "two");
         assertThat(granted.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.GRANTED_QOS_2);
         client.publish("t", QOS_1, "x", "entity", "both");
-        await().untilAsserted(() -> assertThat(client.received).hasSize(1));
-        assertThat(property(client.received.peek(), "neighborhood-id")).containsExactlyInAnyOrder("one", "two");
-        assertThat(client.received.peek().getQos()).as("the highest").isEqualTo(QOS_1);
+        await().untilAsserted(() -> assertThat(client.received()).hasSize(1));
+        assertThat(propertyValues(client.received().peek(), "neighborhood-id")).containsExactlyInAnyOrder("one", "two");
+        assertThat(client.received().peek().getQos()).as("the highest").isEqualTo(QOS_1);
 
-        Mqtt5UnsubAck byId = client.mqtt.unsubscribe(Mqtt5Unsubscribe.builder()
-                .topicFilter("t")
-                .addTopicFilter("other")
-                .userProperties(EdgeStack.properties("neighborhood-id", "nobody", "neighborhood-id", "one"))
-                .build());
+        Mqtt5UnsubAck byId = client.blocking()
+                .unsubscribe(Mqtt5Unsubscribe.builder()
+                        .topicFilter("t")
+                        .addTopicFilter("other")
+                        .userProperties(
+                                MqttPackets.userProperties("neighborhood-id", "nobody", "neighborhood-id", "one"))
+                        .build());
         assertThat(byId.getReasonCodes()).hasSize(2);
         assertThat(EdgeStack.stored("c")).hasSize(1);
         await().untilAsserted(
@@ -208,7 +197,8 @@ class SubscribeIT {
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("x", "y"));
 
         client.subscribe("t", QOS_1);
-        client.mqtt.unsubscribe(Mqtt5Unsubscribe.builder().topicFilter("t").build());
+        client.blocking()
+                .unsubscribe(Mqtt5Unsubscribe.builder().topicFilter("t").build());
         assertThat(EdgeStack.stored("c")).isEmpty();
         awaitNothingLeft();
     }
@@ -216,16 +206,16 @@ class SubscribeIT {
     @Test
     void shouldLeaveATopicFilterAtOnceAndAcknowledgeItWhenTheEdgeHasLeftItToo() {
         Edge edge = edge(Duration.ofSeconds(60));
-        Client client = stack.client(edge, "c");
-        Client publisher = stack.client(edge, "p");
+        MqttTestClient client = stack.client(edge, "c");
+        MqttTestClient publisher = stack.client(edge, "p");
         client.subscribe("left", QOS_1);
         client.subscribe("kept", QOS_1);
         await().until(() -> pipeline.interests().size() == 2);
 
         CompletableFuture<Void> busy = new CompletableFuture<Void>().orTimeout(30, TimeUnit.SECONDS);
-        edge.loop.execute(busy::join);
-        CompletableFuture<Mqtt5UnsubAck> unsuback = client.async.unsubscribe(
-                Mqtt5Unsubscribe.builder().topicFilter("left").build());
+        edge.runtime.loop().execute(busy::join);
+        CompletableFuture<Mqtt5UnsubAck> unsuback = client.async()
+                .unsubscribe(Mqtt5Unsubscribe.builder().topicFilter("left").build());
         await().untilAsserted(() -> assertThat(EdgeStack.stored("c")).containsExactly("kept"));
         publisher.publish("left", QOS_1, "too late");
         publisher.publish("kept", QOS_1, "plain");
@@ -242,25 +232,27 @@ class SubscribeIT {
 
     @Test
     void shouldNotLetAClientUnsubscribeHiddenTopics() {
-        Client client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
         client.subscribe("t", QOS_1, "neighborhood", ONE);
         String hidden = EdgeStack.stored("c").iterator().next();
-        client.mqtt.unsubscribe(Mqtt5Unsubscribe.builder().topicFilter(hidden).build());
+        client.blocking()
+                .unsubscribe(Mqtt5Unsubscribe.builder().topicFilter(hidden).build());
         assertThat(EdgeStack.stored("c")).containsExactly(hidden);
     }
 
     @Test
     void shouldHonourNoLocal() {
         Edge edge = edge(Duration.ofSeconds(60));
-        Client client = stack.client(edge, "c");
-        client.mqtt.subscribe(Mqtt5Subscribe.builder()
-                .addSubscription()
-                .topicFilter("t")
-                .qos(QOS_1)
-                .noLocal(true)
-                .applySubscription()
-                .userProperties(EdgeStack.properties("neighborhood", ONE))
-                .build());
+        MqttTestClient client = stack.client(edge, "c");
+        client.blocking()
+                .subscribe(Mqtt5Subscribe.builder()
+                        .addSubscription()
+                        .topicFilter("t")
+                        .qos(QOS_1)
+                        .noLocal(true)
+                        .applySubscription()
+                        .userProperties(MqttPackets.userProperties("neighborhood", ONE))
+                        .build());
         client.publish("t", QOS_1, "own", "entity", "a1");
         stack.client(edge, "d").publish("t", QOS_1, "other's", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("other's"));
@@ -269,21 +261,23 @@ class SubscribeIT {
     @Test
     void shouldHandNeighborhoodSubscribersNothingWithoutEntity() {
         Edge edge = edge(Duration.ofSeconds(60));
-        Client publisher = stack.client(edge, "p");
-        publisher.mqtt.publish(
-                Client.message("t", QOS_1, "retained").extend().retain(true).build());
-        Client client = stack.client(edge, "c");
+        MqttTestClient publisher = stack.client(edge, "p");
+        publisher
+                .blocking()
+                .publish(MqttPackets.message("t", QOS_1, "retained")
+                        .extend()
+                        .retain(true)
+                        .build());
+        MqttTestClient client = stack.client(edge, "c");
         client.subscribe("t", QOS_1, "neighborhood", ONE);
-        Client mourner = new Client(edge, "m");
-        mourner.mqtt
+        MqttTestClient withWill = MqttTestClient.create(edge.port(), "m");
+        withWill.blocking()
                 .connectWith()
-                .willPublish(Client.message("t", QOS_1, "will"))
+                .willPublish(MqttPackets.message("t", QOS_1, "will"))
                 .send();
-        mourner.mqtt
+        withWill.blocking()
                 .disconnectWith()
-                .reasonCode(
-                        com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
-                                .DISCONNECT_WITH_WILL_MESSAGE)
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                 .send();
         publisher.publish("t", QOS_1, "plain");
         publisher.publish("t", QOS_1, "spatial", "entity", "a1");
@@ -294,73 +288,71 @@ class SubscribeIT {
     @Test
     void shouldKeepAPersistentPlainSessionServedUntilItEnds() {
         Edge edge = edge(Duration.ofSeconds(60));
-        Client sleeper = new Client(edge, "sleeper");
-        sleeper.mqtt.connectWith().sessionExpiryInterval(4).send();
-        sleeper.subscribe("t", QOS_1);
+        MqttTestClient offline = MqttTestClient.create(edge.port(), "offline");
+        offline.startSession(4);
+        offline.subscribe("t", QOS_1);
         await().until(() -> pipeline.interests().size() == 1);
-        sleeper.mqtt.disconnect();
+        offline.disconnect();
         stack.client(edge, "p").publish("t", QOS_1, "while away", "entity", "a1");
-        Client again = new Client(edge, "sleeper");
-        again.mqtt.connectWith().cleanStart(false).sessionExpiryInterval(1).send();
+        MqttTestClient again = MqttTestClient.create(edge.port(), "offline");
+        again.resumeSession(1);
         await().untilAsserted(() -> assertThat(again.payloads()).containsExactly("while away"));
-        again.mqtt.disconnect();
+        again.disconnect();
         awaitNothingLeft();
     }
 
     @Test
-    void shouldKeepANeighborhoodForASessionThatSleepsUntilItEnds() {
+    void shouldKeepANeighborhoodForAnOfflineSessionUntilItEnds() {
         Edge edge = edge(Duration.ofSeconds(60));
 
-        Client sleeper = new Client(edge, "sleeper");
-        sleeper.mqtt.connectWith().sessionExpiryInterval(60).send();
-        sleeper.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", ONE, "neighborhood-id", "here");
-        sleeper.mqtt.disconnect();
-        Client publisher = stack.client(edge, "p");
-        publisher.mqtt.publish(Client.message("t", QOS_1, "for who is awake", "entity", "a1")
-                .extend()
-                .messageExpiryInterval(1)
-                .build());
+        MqttTestClient offline = MqttTestClient.create(edge.port(), "offline");
+        offline.startSession(60);
+        offline.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", ONE, "neighborhood-id", "here");
+        offline.disconnect();
+        MqttTestClient publisher = stack.client(edge, "p");
+        publisher
+                .blocking()
+                .publish(MqttPackets.message("t", QOS_1, "for who is awake", "entity", "a1")
+                        .extend()
+                        .messageExpiryInterval(1)
+                        .build());
         long expired = System.currentTimeMillis() + 2_000;
         List<CompletableFuture<?>> acknowledged = new ArrayList<>();
         for (int i = 0; i < 1_200; i++) {
             MqttQos qos = i % 2 == 0 ? QOS_1 : MqttQos.EXACTLY_ONCE;
-            acknowledged.add(publisher.async.publish(Client.message("t", qos, String.valueOf(i), "entity", "a1")));
+            acknowledged.add(
+                    publisher.async().publish(MqttPackets.message("t", qos, String.valueOf(i), "entity", "a1")));
         }
         acknowledged.forEach(CompletableFuture::join);
         publisher.publish("t", MqttQos.AT_MOST_ONCE, "for whom is there", "entity", "a1");
         await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "offline", "qos", "0") == 1);
         await().until(() -> System.currentTimeMillis() > expired);
 
-        Client again = new Client(edge, "sleeper");
-        assertThat(again.mqtt
-                        .connectWith()
-                        .cleanStart(false)
-                        .sessionExpiryInterval(2)
-                        .send()
-                        .isSessionPresent())
-                .isTrue();
-        await().until(() -> again.received.size() == 1_200);
+        MqttTestClient again = MqttTestClient.create(edge.port(), "offline");
+        assertThat(again.resumeSession(2)).isTrue();
+        await().until(() -> again.received().size() == 1_200);
         for (int first = 0; first < 2; first++) {
             int qos = first + 1;
-            assertThat(again.received.stream()
+            assertThat(again.received().stream()
                             .filter(message -> message.getQos().getCode() == qos)
-                            .map(EdgeStack::payload))
+                            .map(MqttPackets::payload))
                     .as("in order at QoS " + qos)
                     .containsExactlyElementsOf(IntStream.iterate(first, i -> i < 1_200, i -> i + 2)
                             .mapToObj(String::valueOf)
                             .toList());
         }
-        assertThat(again.received).allSatisfy(message -> assertThat(EdgeStack.property(message, "neighborhood-id"))
-                .containsExactly("here"));
+        assertThat(again.received())
+                .allSatisfy(message -> assertThat(MqttPackets.propertyValues(message, "neighborhood-id"))
+                        .containsExactly("here"));
         assertThat(stack.count("hereabouts.edge.dropped", "reason", "expired", "qos", "1"))
                 .isEqualTo(1);
-        again.mqtt.disconnect();
+        again.disconnect();
         await().untilAsserted(() ->
                 assertThat(stack.count("hereabouts.edge.delivered", "qos", "2")).isEqualTo(600));
         awaitNothingLeft();
     }
 
-    /** How a session may end without a word to the edge. */
+    /** How a session may end without the edge being notified. */
     private enum End {
         BY_ITS_DISCONNECT,
         BY_A_CLEAN_START,
@@ -372,19 +364,19 @@ class SubscribeIT {
     void shouldKnowASessionThatEndedJustBeforeItsClientCameBack(End end) {
         Edge edge = edge(Duration.ofSeconds(60));
 
-        Client sleeper = new Client(edge, "sleeper");
-        sleeper.mqtt.connectWith().sessionExpiryInterval(60).send();
-        sleeper.subscribe("t", QOS_1, "neighborhood", ONE);
+        MqttTestClient offline = MqttTestClient.create(edge.port(), "offline");
+        offline.startSession(60);
+        offline.subscribe("t", QOS_1, "neighborhood", ONE);
         assertThat(stack.table(stack.topics.subscriptions())).hasSize(1);
-        sleeper.mqtt
+        offline.blocking()
                 .disconnectWith()
                 .sessionExpiryInterval(end == End.BY_ITS_DISCONNECT ? 0 : 60)
                 .send();
         if (end == End.BY_AN_ADMINISTRATOR) {
-            EdgeStack.endSessionOnceAway("sleeper");
+            EdgeStack.endSessionOnceOffline("offline");
         }
-        Client again = new Client(edge, "sleeper");
-        assertThat(again.mqtt
+        MqttTestClient again = MqttTestClient.create(edge.port(), "offline");
+        assertThat(again.blocking()
                         .connectWith()
                         .cleanStart(end == End.BY_A_CLEAN_START)
                         .sessionExpiryInterval(60)
@@ -392,12 +384,12 @@ class SubscribeIT {
                         .isSessionPresent())
                 .isFalse();
         awaitNothingLeft();
-        again.mqtt.disconnectWith().sessionExpiryInterval(0).send();
+        again.endSession();
     }
 
     @Test
     void shouldCountSharedGroupsThatGetNoSpatialPublications() {
-        Client client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
         client.subscribe("$share/g/t", QOS_1);
         assertThat(stack.count("hereabouts.edge.unserved", "reason", "shared")).isEqualTo(1);
         assertThat(stack.table(stack.topics.interests())).isEmpty();

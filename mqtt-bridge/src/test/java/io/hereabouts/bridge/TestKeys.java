@@ -1,16 +1,17 @@
 package io.hereabouts.bridge;
 
-import io.hereabouts.bridge.Listeners.Store;
+import io.hereabouts.bridge.config.Listeners.Store;
+import io.hereabouts.testkit.process.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.Base64;
+import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -20,18 +21,18 @@ public final class TestKeys {
     /** With everything in it that XML and HiveMQ's placeholders could take for their own. */
     public static final String PASSWORD = "p<&>\"'$\\{x}";
 
-    private final Path folder;
+    private final Path directory;
 
-    public TestKeys(Path folder) {
-        this.folder = folder;
+    public TestKeys(Path directory) {
+        this.directory = directory;
     }
 
     /** A key with a certificate for this common name, good for localhost. */
     public Store make(String commonName) {
-        Path file = folder.resolve(commonName + ".p12");
+        Path file = directory.resolve(commonName + ".p12");
         try {
-            Path password = Files.writeString(folder.resolve("password"), PASSWORD);
-            Process keytool = new ProcessBuilder(
+            Path password = Files.writeString(directory.resolve("password"), PASSWORD);
+            Command.run(List.of(
                             Path.of(System.getProperty("java.home"), "bin", "keytool")
                                     .toString(),
                             "-J-Dfile.encoding=UTF-8",
@@ -54,14 +55,9 @@ public final class TestKeys {
                             "-keystore",
                             file.toString(),
                             "-storepass:file",
-                            password.toString())
-                    .redirectErrorStream(true)
-                    .start();
-            String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (keytool.waitFor() != 0) {
-                throw new IllegalStateException(said);
-            }
-        } catch (IOException | InterruptedException e) {
+                            password.toString()))
+                    .requireSuccess();
+        } catch (IOException e) {
             throw new IllegalStateException(e);
         }
         return new Store(file, PASSWORD);
@@ -75,7 +71,7 @@ public final class TestKeys {
             for (Store other : others) {
                 trust.setCertificateEntry(other.file().getFileName().toString(), certificate(other));
             }
-            Path file = folder.resolve(name + ".p12");
+            Path file = directory.resolve(name + ".p12");
             try (OutputStream out = Files.newOutputStream(file)) {
                 trust.store(out, PASSWORD.toCharArray());
             }
@@ -92,7 +88,7 @@ public final class TestKeys {
                     + Base64.getMimeEncoder(64, new byte[] {'\n'})
                             .encodeToString(certificate(store).getEncoded())
                     + "\n-----END CERTIFICATE-----\n";
-            return Files.writeString(folder.resolve("cert.pem"), text);
+            return Files.writeString(directory.resolve("cert.pem"), text);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }

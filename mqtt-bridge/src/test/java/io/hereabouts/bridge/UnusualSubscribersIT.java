@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.bridge.EdgeStack.Client;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -30,12 +31,12 @@ class UnusualSubscribersIT {
 
     private final EdgeStack stack = new EdgeStack();
     private Edge edge;
-    private Client publisher;
+    private MqttTestClient publisher;
 
     @BeforeEach
-    void start(@TempDir Path folder) {
+    void start(@TempDir Path directory) {
         stack.pipeline().define(EdgeStack.neighborhood(ZONE), "x");
-        edge = stack.keeping(folder);
+        edge = stack.persistentEdge(directory);
         publisher = stack.client(edge, "publisher");
     }
 
@@ -45,7 +46,7 @@ class UnusualSubscribersIT {
     }
 
     @Test
-    void shouldGoOnAfterAMessageOfQos2ThatItsClientRefused() throws IOException {
+    void shouldContinueAfterAMessageOfQos2ThatItsClientRefused() throws IOException {
         try (RawMqtt reader = reader(SESSION)) {
             subscribe(reader);
             publisher.publish("t", MqttQos.EXACTLY_ONCE, "unwanted", "entity", "x");
@@ -72,15 +73,15 @@ class UnusualSubscribersIT {
     }
 
     @Test
-    void shouldGoOnAfterMessagesOfQos0And1ThatExpiredInTheQueue() {
-        try (Client reader = holdingUpItsQueue()) {
+    void shouldContinueAfterMessagesOfQos0And1ThatExpiredInTheQueue() {
+        try (MqttTestClient reader = holdingUpItsQueue()) {
             for (MqttQos qos : List.of(MqttQos.AT_LEAST_ONCE, MqttQos.AT_MOST_ONCE)) {
                 publishExpiring(qos, "short", 1);
             }
             publisher.publish("t", MqttQos.AT_MOST_ONCE, "last", "entity", "x");
             letExpire(3);
 
-            reader.received.element().acknowledge();
+            reader.received().element().acknowledge();
 
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(reader.payloads()).contains("last"));
@@ -89,19 +90,19 @@ class UnusualSubscribersIT {
 
     @Test
     void shouldLetMessagesExpireWhileTheyWaitForTheReceiveMaximum() {
-        try (Client reader = holdingUpItsQueue()) {
+        try (MqttTestClient reader = holdingUpItsQueue()) {
             publishExpiring(MqttQos.AT_LEAST_ONCE, "second", 600);
             publishExpiring(MqttQos.AT_LEAST_ONCE, "short", 3);
             publishExpiring(MqttQos.AT_LEAST_ONCE, "long", 600);
             awaitRead();
-            reader.received.remove().acknowledge();
-            await().until(() -> !reader.received.isEmpty());
+            reader.received().remove().acknowledge();
+            await().until(() -> !reader.received().isEmpty());
             letExpire(3);
 
-            reader.received.remove().acknowledge();
+            reader.received().remove().acknowledge();
 
             await().untilAsserted(() -> assertThat(reader.payloads()).containsExactly("long"));
-            assertThat(reader.received.element().getMessageExpiryInterval().orElseThrow())
+            assertThat(reader.received().element().getMessageExpiryInterval().orElseThrow())
                     .isBetween(500L, 597L);
             await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "expired") == 1);
         }
@@ -138,15 +139,15 @@ class UnusualSubscribersIT {
 
     @Test
     void shouldKeepMoreOfQos0ForASlowClientThanHiveMqWould() {
-        try (Client reader = holdingUpItsQueue()) {
+        try (MqttTestClient reader = holdingUpItsQueue()) {
             for (int i = 0; i < 40; i++) {
                 publisher.publish("t", MqttQos.AT_MOST_ONCE, "x".repeat(200_000), "entity", "x");
             }
             awaitRead();
 
-            reader.received.remove().acknowledge();
+            reader.received().remove().acknowledge();
 
-            await().untilAsserted(() -> assertThat(reader.received.size()).isEqualTo(40));
+            await().untilAsserted(() -> assertThat(reader.received().size()).isEqualTo(40));
         }
     }
 
@@ -167,7 +168,7 @@ class UnusualSubscribersIT {
                         .topic("t")
                         .qos(MqttQos.AT_LEAST_ONCE)
                         .payload(new byte[bytes])
-                        .userProperties(EdgeStack.properties("entity", "x", "unit", "°C"));
+                        .userProperties(MqttPackets.userProperties("entity", "x", "unit", "°C"));
                 if (withAllProperties) {
                     message = message.contentType("text")
                             .responseTopic("r")
@@ -175,7 +176,7 @@ class UnusualSubscribersIT {
                             .messageExpiryInterval(600)
                             .payloadFormatIndicator(Mqtt5PayloadFormatIndicator.UTF_8);
                 }
-                var unused = publisher.async.publish(message.build());
+                var unused = publisher.async().publish(message.build());
             }
 
             assertThat(reader.receiveSize()).isEqualTo(256);
@@ -185,9 +186,11 @@ class UnusualSubscribersIT {
     }
 
     /** A client that takes one message at a time, and has yet to acknowledge the first. */
-    private Client holdingUpItsQueue() {
-        Client reader = new Client(edge, "reader", /* acknowledges= */ false);
-        reader.mqtt
+    private MqttTestClient holdingUpItsQueue() {
+        MqttTestClient reader = MqttTestClient.builder(edge.port(), "reader")
+                .manualAcknowledgement()
+                .build();
+        reader.blocking()
                 .connectWith()
                 .restrictions()
                 .receiveMaximum(1)
@@ -196,21 +199,23 @@ class UnusualSubscribersIT {
         reader.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
         publisher.subscribe("marker", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
         publisher.publish("t", MqttQos.AT_LEAST_ONCE, "first", "entity", "x");
-        await().until(() -> !reader.received.isEmpty());
+        await().until(() -> !reader.received().isEmpty());
         return reader;
     }
 
     /** Waits until the edge has read from Kafka what was published. */
     private void awaitRead() {
         publisher.publish("marker", MqttQos.AT_LEAST_ONCE, "", "entity", "x");
-        await().until(() -> !publisher.received.isEmpty());
+        await().until(() -> !publisher.received().isEmpty());
     }
 
     private void publishExpiring(MqttQos qos, String payload, int seconds) {
-        publisher.mqtt.publish(Client.message("t", qos, payload, "entity", "x")
-                .extend()
-                .messageExpiryInterval(seconds)
-                .build());
+        publisher
+                .blocking()
+                .publish(MqttPackets.message("t", qos, payload, "entity", "x")
+                        .extend()
+                        .messageExpiryInterval(seconds)
+                        .build());
     }
 
     private static void letExpire(int seconds) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
-import io.hereabouts.bridge.ClientLookup;
+import io.hereabouts.bridge.diagnostics.ClientLookup;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

@@ -1,9 +1,9 @@
 package io.hereabouts.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.bridge.kafka.Explanation;
-import io.hereabouts.bridge.kafka.Explanation.Path;
-import io.hereabouts.bridge.kafka.Explanation.Step;
+import io.hereabouts.bridge.diagnostics.Explanation;
+import io.hereabouts.bridge.diagnostics.Explanation.Path;
+import io.hereabouts.bridge.diagnostics.Explanation.Step;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;

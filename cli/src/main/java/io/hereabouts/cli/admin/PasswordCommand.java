@@ -1,6 +1,6 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.access.PasswordHash;
+import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Terminal;
 import java.io.BufferedReader;

@@ -1,6 +1,6 @@
 package io.hereabouts.cli.run;
 
-import io.hereabouts.bridge.ClientLookup;
+import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.EmbeddedStack;

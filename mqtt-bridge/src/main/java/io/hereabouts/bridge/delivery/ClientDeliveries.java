@@ -2,6 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.delivery.DeliveryWindow.Offered;
 import io.hereabouts.bridge.delivery.DeliveryWindow.Ready;
+import io.hereabouts.schemas.mqtt.DropReason;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,22 +23,22 @@ public final class ClientDeliveries {
          * Hand the message to the broker. Then {@link #notTaken} has to be called, or {@link #written} and
          * {@link #acknowledged}, and where the broker keeps sessions {@link #taken}, too.
          */
-        void send(Outgoing message, long token);
+        void send(OutboundPublish message, long token);
 
         /** The broker writes the message to the client now. */
-        void handedOver(Outgoing message, long now);
+        void handedOver(OutboundPublish message, long now);
 
         void delivered(int qos);
 
         /** A copy was given up. */
-        void dropped(Outgoing message, String reason);
+        void dropped(OutboundPublish message, DropReason reason);
 
         /**
          * The client does not get a copy: another member of its group is to have it.
          *
          * @param reason why the client does not get it
          */
-        void left(Outgoing message, String reason, long now);
+        void left(OutboundPublish message, DropReason reason, long now);
 
         /**
          * A connected client does not keep up: a copy was dropped for lack of room. Not called again until the client
@@ -51,9 +52,9 @@ public final class ClientDeliveries {
 
     private final Output output;
     private final DeliveryBounds bounds;
-    private final Staging staging;
+    private final BackpressureBudget staging;
     private final long lastToken;
-    private final Turns turns;
+    private final FairScheduler turns;
     private final Map<String, ClientWindows> clients = new HashMap<>();
     private @Nullable CompletableFuture<Void> end;
 
@@ -61,19 +62,20 @@ public final class ClientDeliveries {
      * @param lastToken tokens grow from here; they must not repeat those of an earlier run, which the broker may still
      *     have
      */
-    public ClientDeliveries(Output output, DeliveryBounds bounds, Staging staging, long lastToken) {
+    public ClientDeliveries(Output output, DeliveryBounds bounds, BackpressureBudget staging, long lastToken) {
         this.output = output;
         this.bounds = bounds;
         this.staging = staging;
         this.lastToken = lastToken;
-        this.turns = new Turns(bounds.kept().map(DeliveryBounds.Kept::handing).orElse(1));
+        this.turns = new FairScheduler(
+                bounds.kept().map(DeliveryBounds.Kept::handing).orElse(1));
     }
 
     /** @param maxPacketBytes the largest packet that the client takes */
     public void connected(String name, long maxPacketBytes, long now) {
         ClientWindows client = client(name);
         client.connected = true;
-        dropped(DropReasons.EXPIRED, client.forgetNotResent(now));
+        dropped(DropReason.EXPIRED, client.forgetNotResent(now));
         // a queue that filled up while the client was away does not mean that it is slow
         client.overflowed = client.window(1).inFlight() + client.window(1).waiting() > 0;
         client.maxPacketBytes = maxPacketBytes;
@@ -85,7 +87,7 @@ public final class ClientDeliveries {
         ClientWindows client = clients.get(name);
         if (client != null) {
             client.connected = false;
-            dropped(DropReasons.OFFLINE, messages(client.window(0).clear()));
+            dropped(DropReason.OFFLINE, messages(client.window(0).clear()));
         }
     }
 
@@ -98,21 +100,21 @@ public final class ClientDeliveries {
         if (client == null) {
             return;
         }
-        for (Forgotten<Outgoing> each : client.all.get(1).clear()) {
-            Outgoing message = each.message();
+        for (Evicted<OutboundPublish> each : client.all.get(1).clear()) {
+            OutboundPublish message = each.message();
             if (message.isShared() && !(message.copy().qos() == 2 && each.written())) {
-                output.left(message, DropReasons.SESSION_ENDED, now);
+                output.left(message, DropReason.SESSION_ENDED, now);
             } else {
-                output.dropped(message, DropReasons.SESSION_ENDED);
+                output.dropped(message, DropReason.SESSION_ENDED);
             }
         }
-        dropped(DropReasons.SESSION_ENDED, messages(client.all.get(0).clear()));
+        dropped(DropReason.SESSION_ENDED, messages(client.all.get(0).clear()));
         serve(now);
         endIfDone();
     }
 
     /** A new copy, the only one of its publication. */
-    public void offer(Outgoing message, long now) {
+    public void offer(OutboundPublish message, long now) {
         offer(message, 0, now);
     }
 
@@ -121,7 +123,7 @@ public final class ClientDeliveries {
      *
      * @param before how many copies of the same publication were offered before it
      */
-    public void offer(Outgoing message, int before, long now) {
+    public void offer(OutboundPublish message, int before, long now) {
         int qos = message.copy().qos();
         ClientWindows client = client(message.copy().client());
         if (qos == 0 && !client.connected) {
@@ -129,16 +131,16 @@ public final class ClientDeliveries {
             return;
         }
         if (!client.takes(message, bounds.names())) {
-            output.dropped(message, DropReasons.PACKET_TOO_LARGE);
+            output.dropped(message, DropReason.PACKET_TOO_LARGE);
             return;
         }
-        DeliveryWindow<Outgoing> w = client.window(qos);
-        dropped(DropReasons.EXPIRED, client.forgetExpired(w, message.bytes(), now));
-        List<Outgoing> givenUp = bounds.discardsOldest() ? w.makeRoom(message.bytes()) : List.of();
-        dropped(DropReasons.CLIENT_QUEUE_FULL, givenUp);
+        DeliveryWindow<OutboundPublish> w = client.window(qos);
+        dropped(DropReason.EXPIRED, client.forgetExpired(w, message.bytes(), now));
+        List<OutboundPublish> givenUp = bounds.discardsOldest() ? w.makeRoom(message.bytes()) : List.of();
+        dropped(DropReason.CLIENT_QUEUE_FULL, givenUp);
         Offered offered = w.offer(message, message.bytes());
         if (offered == Offered.DROPPED) {
-            output.dropped(message, DropReasons.CLIENT_QUEUE_FULL);
+            output.dropped(message, DropReason.CLIENT_QUEUE_FULL);
         }
         if ((offered == Offered.DROPPED || !givenUp.isEmpty()) && !message.retained()) {
             overflows(message.copy().client(), client);
@@ -152,8 +154,8 @@ public final class ClientDeliveries {
     }
 
     /** A copy of QoS 0 from a time at which its client had no connection to this process. */
-    public void missed(Outgoing message) {
-        output.dropped(message, DropReasons.OFFLINE);
+    public void missed(OutboundPublish message) {
+        output.dropped(message, DropReason.OFFLINE);
     }
 
     private void overflows(String name, ClientWindows client) {
@@ -169,9 +171,9 @@ public final class ClientDeliveries {
         if (client == null) {
             return;
         }
-        DeliveryWindow<Outgoing> w = client.window(qos);
+        DeliveryWindow<OutboundPublish> w = client.window(qos);
         w.progressAt = now;
-        DeliveryWindow.Written<Outgoing> written = w.written(token);
+        DeliveryWindow.Written<OutboundPublish> written = w.written(token);
         if (written.message() != null) {
             output.handedOver(written.message(), now);
         }
@@ -204,7 +206,7 @@ public final class ClientDeliveries {
     /** The broker drops the oldest of more than {@code queue} messages, and does not say so. */
     private void forgetOldest(String name, ClientWindows client, int queue, long now) {
         // the edge may not have heard yet of what the broker has written to a connected client
-        List<Outgoing> gone = client.window(1).forgetBeyond(client.connected ? 2 * queue : queue);
+        List<OutboundPublish> gone = client.window(1).forgetBeyond(client.connected ? 2 * queue : queue);
         droppedByBroker(gone, now);
         if (!gone.isEmpty()) {
             overflows(name, client);
@@ -214,7 +216,7 @@ public final class ClientDeliveries {
     /** The client has acknowledged a message of QoS 1 or 2. */
     public void acknowledged(String name, long token, long now) {
         ClientWindows client = clients.get(name);
-        Outgoing message = client == null ? null : client.window(1).done(token);
+        OutboundPublish message = client == null ? null : client.window(1).done(token);
         if (client != null && message != null) {
             client.window(1).progressAt = now;
             output.delivered(message.copy().qos());
@@ -228,12 +230,12 @@ public final class ClientDeliveries {
     /** The broker did not take the message. */
     public void notTaken(String name, int qos, long token, long now) {
         ClientWindows client = clients.get(name);
-        Outgoing message = client == null ? null : client.window(qos).done(token);
+        OutboundPublish message = client == null ? null : client.window(qos).done(token);
         if (client != null && message != null) {
             if (message.isShared()) {
-                output.left(message, DropReasons.NOT_SUBSCRIBED, now);
+                output.left(message, DropReason.NOT_SUBSCRIBED, now);
             } else {
-                output.dropped(message, DropReasons.NOT_SUBSCRIBED);
+                output.dropped(message, DropReason.NOT_SUBSCRIBED);
             }
             pump(client.window(qos), now);
         }
@@ -242,17 +244,17 @@ public final class ClientDeliveries {
 
     /** Another extension has kept the message from the client after it was reported as written. */
     public void prevented(String name, long token, long now) {
-        left(name, 1, token, DropReasons.PREVENTED, now);
+        left(name, 1, token, DropReason.PREVENTED, now);
     }
 
     /** The message expired on its way from the broker's queue to the client. */
     public void expired(String name, int qos, long token, long now) {
-        left(name, qos, token, DropReasons.EXPIRED, now);
+        left(name, qos, token, DropReason.EXPIRED, now);
     }
 
-    private void left(String name, int qos, long token, String reason, long now) {
+    private void left(String name, int qos, long token, DropReason reason, long now) {
         ClientWindows client = clients.get(name);
-        Outgoing message = client == null ? null : client.window(qos).done(token);
+        OutboundPublish message = client == null ? null : client.window(qos).done(token);
         if (client != null && message != null) {
             output.dropped(message, reason);
             pump(client.window(qos), now);
@@ -262,7 +264,7 @@ public final class ClientDeliveries {
     /** Looks after clients that seem to be stalled. */
     public void tick(long now) {
         clients.forEach((name, client) -> {
-            for (DeliveryWindow<Outgoing> w : client.all) {
+            for (DeliveryWindow<OutboundPublish> w : client.all) {
                 if (client.stalls(w, now)) {
                     sendOneBeyond(w, now);
                     if (w.inFlight() > 0) {
@@ -273,8 +275,8 @@ public final class ClientDeliveries {
         });
     }
 
-    private void sendOneBeyond(DeliveryWindow<Outgoing> w, long now) {
-        List<Ready<Outgoing>> next = w.takeOneBeyond();
+    private void sendOneBeyond(DeliveryWindow<OutboundPublish> w, long now) {
+        List<Ready<OutboundPublish>> next = w.takeOneBeyond();
         while (!next.isEmpty() && !send(w, next, now)) {
             next = w.takeOneBeyond();
         }
@@ -296,10 +298,10 @@ public final class ClientDeliveries {
         Map<String, Long> behind = new HashMap<>();
         clients.forEach((name, client) -> client.window(1)
                 .untaken()
-                .mapToLong(Outgoing::offset)
+                .mapToLong(message -> message.origin().offset())
                 .min()
                 .ifPresent(lowest -> behind.put(name, lowest)));
-        behind.values().removeIf(lowest -> lowest == Outgoing.NOT_READ);
+        behind.values().removeIf(lowest -> lowest == OutboundPublish.NOT_READ);
         return behind;
     }
 
@@ -334,17 +336,17 @@ public final class ClientDeliveries {
     }
 
     /** Counts messages that the broker must have dropped; it says neither that it drops a message nor why. */
-    private void droppedByBroker(List<Outgoing> messages, long now) {
+    private void droppedByBroker(List<OutboundPublish> messages, long now) {
         messages.forEach(message ->
-                output.dropped(message, message.expiresAt() <= now ? DropReasons.EXPIRED : DropReasons.BROKER_QUEUE));
+                output.dropped(message, message.expiresAt() <= now ? DropReason.EXPIRED : DropReason.BROKER_QUEUE));
     }
 
-    private void dropped(String reason, List<Outgoing> messages) {
+    private void dropped(DropReason reason, List<OutboundPublish> messages) {
         messages.forEach(message -> output.dropped(message, reason));
     }
 
-    private static List<Outgoing> messages(List<Forgotten<Outgoing>> forgotten) {
-        return forgotten.stream().map(Forgotten::message).toList();
+    private static List<OutboundPublish> messages(List<Evicted<OutboundPublish>> forgotten) {
+        return forgotten.stream().map(Evicted::message).toList();
     }
 
     /** Gives a broker that keeps sessions as many copies as it may be taking, client by client in turn. */
@@ -361,24 +363,24 @@ public final class ClientDeliveries {
         return end == null ? turns.next() : null;
     }
 
-    private void pump(DeliveryWindow<Outgoing> w, long now) {
+    private void pump(DeliveryWindow<OutboundPublish> w, long now) {
         if (w.takesTurns()) {
             serve(now);
         } else if (end == null) {
-            for (List<Ready<Outgoing>> all = w.takeReady(); !all.isEmpty(); all = w.takeReady()) {
+            for (List<Ready<OutboundPublish>> all = w.takeReady(); !all.isEmpty(); all = w.takeReady()) {
                 send(w, all, now);
             }
         }
     }
 
     /** Returns whether there was one that had not expired. */
-    private boolean send(DeliveryWindow<Outgoing> w, List<Ready<Outgoing>> all, long now) {
+    private boolean send(DeliveryWindow<OutboundPublish> w, List<Ready<OutboundPublish>> all, long now) {
         boolean any = false;
-        for (Ready<Outgoing> ready : all) {
-            Outgoing message = ready.message();
+        for (Ready<OutboundPublish> ready : all) {
+            OutboundPublish message = ready.message();
             if (message.expiresAt() <= now) {
                 w.done(ready.token());
-                output.dropped(message, DropReasons.EXPIRED);
+                output.dropped(message, DropReason.EXPIRED);
             } else {
                 output.send(message, ready.token());
                 any = true;
@@ -389,5 +391,10 @@ public final class ClientDeliveries {
 
     private ClientWindows client(String name) {
         return clients.computeIfAbsent(name, n -> new ClientWindows(bounds, staging, turns, lastToken));
+    }
+
+    /** What all clients may have waiting together. */
+    BackpressureBudget budget() {
+        return staging;
     }
 }

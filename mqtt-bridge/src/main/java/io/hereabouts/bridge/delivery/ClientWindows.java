@@ -30,22 +30,22 @@ final class ClientWindows {
      */
     private static final long STALLED_MILLIS = 5_000;
 
-    final List<DeliveryWindow<Outgoing>> all;
+    final List<DeliveryWindow<OutboundPublish>> all;
     boolean connected;
     boolean overflowed;
     long maxPacketBytes = LARGEST_PACKET;
-    /** The turn of the copy that was queued last; see {@link Turns}. */
+    /** The turn of the copy that was queued last; see {@link FairScheduler}. */
     long turn = -1;
 
-    ClientWindows(DeliveryBounds bounds, Staging staging, Turns turns, long lastToken) {
-        DeliveryWindow<Outgoing> qos0 =
+    ClientWindows(DeliveryBounds bounds, BackpressureBudget staging, FairScheduler turns, long lastToken) {
+        DeliveryWindow<OutboundPublish> qos0 =
                 DeliveryWindow.waitingHere(bounds.window(), QOS_0_BYTES, bounds.maxBytes(), lastToken, staging);
-        DeliveryWindow<Outgoing> others = bounds.kept()
+        DeliveryWindow<OutboundPublish> others = bounds.kept()
                 .map(kept -> DeliveryWindow.waitingThere(
                         bounds.discardsOldest() ? UNBOUNDED : kept.queue(),
                         bounds.maxBytes(),
                         lastToken,
-                        Outgoing::noted,
+                        OutboundPublish::noted,
                         staging,
                         turns))
                 .orElseGet(() -> DeliveryWindow.waitingHere(
@@ -53,16 +53,16 @@ final class ClientWindows {
         all = List.of(qos0, others);
     }
 
-    DeliveryWindow<Outgoing> window(int qos) {
+    DeliveryWindow<OutboundPublish> window(int qos) {
         return all.get(Math.min(1, qos));
     }
 
-    boolean takes(Outgoing message, UserPropertyNames names) {
+    boolean takes(OutboundPublish message, UserPropertyNames names) {
         return maxPacketBytes >= LARGEST_PACKET || PacketSize.of(message, names) <= maxPacketBytes;
     }
 
     /** Whether the window has made no progress for a while; says so again when as long has passed again. */
-    boolean stalls(DeliveryWindow<Outgoing> w, long now) {
+    boolean stalls(DeliveryWindow<OutboundPublish> w, long now) {
         boolean stalls = connected && now - w.progressAt >= STALLED_MILLIS;
         if (stalls) {
             w.progressAt = now;
@@ -71,7 +71,7 @@ final class ClientWindows {
     }
 
     /** Forgets what has expired in a window that has no room for so many bytes more. Returns it. */
-    List<Outgoing> forgetExpired(DeliveryWindow<Outgoing> w, long bytes, long now) {
+    List<OutboundPublish> forgetExpired(DeliveryWindow<OutboundPublish> w, long bytes, long now) {
         if (w.fits(bytes) || now - w.lookedAt < LOOK_MILLIS) {
             return List.of();
         }
@@ -83,7 +83,7 @@ final class ClientWindows {
      * Forgets what an earlier connection left unacknowledged at QoS 1, if it has expired. The broker does not send it
      * again, and may have removed it without a word. Returns it.
      */
-    List<Outgoing> forgetNotResent(long now) {
+    List<OutboundPublish> forgetNotResent(long now) {
         return window(1)
                 .forgetWritten(message ->
                         Expiry.isTooLate(message.expiresAt(), message.copy().qos(), /* sentBefore= */ true, now));

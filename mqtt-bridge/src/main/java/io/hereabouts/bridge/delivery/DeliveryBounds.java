@@ -12,8 +12,7 @@ import java.util.Optional;
  * @param kept bounds of QoS 1 and 2 where the broker keeps sessions; empty where it does not
  * @param names of what the edge adds to a copy, which counts against a client's Maximum Packet Size
  */
-public record DeliveryBounds(
-        int window, long maxBytes, boolean discardsOldest, Optional<Kept> kept, UserPropertyNames names) {
+record DeliveryBounds(int window, long maxBytes, boolean discardsOldest, Optional<Kept> kept, UserPropertyNames names) {
 
     /**
      * Bounds of the copies that outlive this process, because the broker keeps them.

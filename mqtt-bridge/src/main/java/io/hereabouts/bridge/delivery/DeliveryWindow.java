@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <M> a message
  */
-public final class DeliveryWindow<M> {
+final class DeliveryWindow<M> {
 
     /** What became of a message. */
     public enum Offered {
@@ -106,7 +106,7 @@ public final class DeliveryWindow<M> {
      * @param staging shared by all clients; no more waits than it leaves free
      */
     static <M> DeliveryWindow<M> waitingHere(
-            int window, long windowBytes, long maxBytes, long lastToken, Staging staging) {
+            int window, long windowBytes, long maxBytes, long lastToken, BackpressureBudget staging) {
         return new DeliveryWindow<>(
                 new Bounds(window, windowBytes, maxBytes, false),
                 lastToken,
@@ -128,7 +128,12 @@ public final class DeliveryWindow<M> {
      * @param turns shared by all clients; told how many messages the broker is taking
      */
     static <M> DeliveryWindow<M> waitingThere(
-            int queue, long maxBytes, long lastToken, UnaryOperator<M> noted, Staging staging, Turns turns) {
+            int queue,
+            long maxBytes,
+            long lastToken,
+            UnaryOperator<M> noted,
+            BackpressureBudget staging,
+            FairScheduler turns) {
         return new DeliveryWindow<>(
                 new Bounds(queue, Long.MAX_VALUE, maxBytes, true),
                 lastToken,
@@ -340,10 +345,10 @@ public final class DeliveryWindow<M> {
     }
 
     /** Forgets everything; returns what there was, in order. */
-    List<Forgotten<M>> clear() {
-        List<Forgotten<M>> all = new ArrayList<>(inFlight.size() + waiting.size());
-        inFlight.values().forEach(flight -> all.add(new Forgotten<>(flight.message, flight.written)));
-        waiting.forEach(each -> all.add(new Forgotten<>(each.message(), false)));
+    List<Evicted<M>> clear() {
+        List<Evicted<M>> all = new ArrayList<>(inFlight.size() + waiting.size());
+        inFlight.values().forEach(flight -> all.add(new Evicted<>(flight.message, flight.written)));
+        waiting.forEach(each -> all.add(new Evicted<>(each.message(), false)));
         inFlight.clear();
         hands.accept(-handing.size());
         handing.clear();

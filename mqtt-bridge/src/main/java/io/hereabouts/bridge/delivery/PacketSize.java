@@ -18,7 +18,7 @@ final class PacketSize {
 
     private PacketSize() {}
 
-    static long of(Outgoing message, UserPropertyNames names) {
+    static long of(OutboundPublish message, UserPropertyNames names) {
         Publication publication = message.publication();
         long properties = ofPublisher(publication) + ofEdge(message, names);
         long remaining = text(publication.getTopic())
@@ -41,7 +41,7 @@ final class PacketSize {
         return bytes;
     }
 
-    private static long ofEdge(Outgoing message, UserPropertyNames names) {
+    private static long ofEdge(OutboundPublish message, UserPropertyNames names) {
         long bytes = userProperty(names.entity(), message.entity())
                 + userProperty(names.publicationId(), message.publication().getPublicationId())
                 + (message.expiresAt() == Long.MAX_VALUE ? 0 : TYPE + Integer.BYTES);

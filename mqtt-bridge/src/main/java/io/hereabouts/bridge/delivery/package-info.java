@@ -1,4 +1,4 @@
-/** How a delivery becomes copies for clients, and how many a client has at a time. Pure. */
+/** From the edge's Kafka topic to the broker: deduplication, fan-out, backpressure, checkpoints. */
 @NullMarked
 package io.hereabouts.bridge.delivery;
 

@@ -1,83 +1,32 @@
 package io.hereabouts.bridge.hivemq;
 
+import com.hivemq.extension.sdk.api.auth.SubscriptionAuthorizer;
 import com.hivemq.extension.sdk.api.packets.connect.ConnectPacket;
-import io.hereabouts.bridge.access.Admission;
-import io.hereabouts.bridge.access.Rights;
-import io.hereabouts.bridge.subscription.Subscribing;
-import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.bridge.will.ClientWill;
-import io.hereabouts.model.topic.TopicFilter;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Map;
+import io.hereabouts.bridge.security.Acl;
+import io.hereabouts.bridge.security.Admission;
+import io.hereabouts.bridge.security.Audit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One network connection of a client, from CONNECT on. HiveMQ runs the tasks of one client id one after the other, so
- * nothing here is touched by two threads at a time, except the held acknowledgements and what the client has not
- * acknowledged.
- */
+/** One network connection of a client, from CONNECT on: what several interceptors need to know of it. Thread-safe. */
 final class Connection {
-
-    /** The answer for one topic filter of a SUBSCRIBE. */
-    record Verdict(int reasonCode, String reason) {
-        static final Verdict GRANTED = new Verdict(0, "");
-    }
-
-    /** One topic filter of the SUBSCRIBE that is being answered. */
-    static final class Asked {
-        final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-        /** A plain subscription that spatial publications are to reach. */
-        @Nullable
-        Subscription plain;
-        /** A neighborhood subscription on its way; set and read on the edge's thread. */
-        @Nullable
-        Subscribing subscribing;
-
-        boolean wantsNeighborhood;
-        /** The topic filter on which the client wants to be told the status of its neighborhoods. */
-        @Nullable
-        TopicFilter status;
-
-        /** Characters of the reason that the SUBACK has room for. */
-        int maxReason = Integer.MAX_VALUE;
-
-        static Asked decided(int reasonCode, String reason) {
-            Asked asked = new Asked();
-            asked.verdict.complete(new Verdict(reasonCode, reason));
-            return asked;
-        }
-    }
 
     final long number;
     final String client;
     final int keepAliveSeconds;
     final long maxPacketBytes;
     /** What is to be published when it is lost. */
-    final AskedWill will;
-
-    /** QoS 1 PUBLISHes taken whose acknowledgement waits for Kafka, by packet id. */
-    final Map<Integer, CompletableFuture<Void>> held = new ConcurrentHashMap<>();
-
-    /** QoS 1 and QoS 2 messages of ours that the client has not acknowledged, packet id to token. */
-    final Map<Integer, Long> unacknowledged = new ConcurrentHashMap<>();
-
-    /** Tokens of copies that are known not to have been written to an earlier connection. Set by the edge's thread. */
-    volatile LongPredicate unwritten = token -> false;
+    final RequestedWill will;
 
     /** The address of the client, for the audit log. */
     final String address;
 
     /** The user name of the CONNECT, which proves nothing. */
-    final String userName;
+    private final String userName;
 
     /** How long the session outlives the connection; a DISCONNECT may change what the CONNECT said. */
     private volatile long lastsSeconds;
@@ -85,22 +34,14 @@ final class Connection {
     private @Nullable CompletableFuture<Optional<RefusedWill>> keptWill;
     private @Nullable Permissions permissions;
     private boolean willGivenUp;
-    private volatile boolean givenUp;
-    private @Nullable SubscribeGate subscribeGate;
+
+    private @Nullable SubscriptionAuthorizer authorizer;
     private @Nullable Admission admission;
-    private @Nullable Rights rights;
+    private @Nullable Acl rights;
     private @Nullable Future<?> onClose;
     private boolean closed;
 
-    /**
-     * The SUBSCRIBEs that are not answered yet, by packet id. There may be several: HiveMQ begins with the next one when it
-     * answers an UNSUBSCRIBE, too.
-     */
-    private final Map<Integer, Subscribe> subscribes = new HashMap<>();
-
-    private record Subscribe(List<Asked> filters, Iterator<Asked> toAuthorize) {}
-
-    Connection(long number, String client, AskedWill will, String address, ConnectPacket connect) {
+    Connection(long number, String client, RequestedWill will, String address, ConnectPacket connect) {
         this.address = address;
         this.userName = connect.getUserName().orElse("");
         this.number = number;
@@ -140,36 +81,31 @@ final class Connection {
         return willGivenUp;
     }
 
-    /**
-     * The connection is about to be ended because a PUBLISH cannot be acknowledged. HiveMQ still has those that came after
-     * it. They are not to be taken: the client sends all of them again, and that one would come last.
-     */
-    void giveUp() {
-        givenUp = true;
-    }
-
-    boolean isGivenUp() {
-        return givenUp;
-    }
-
     /** Sets what another security extension allows the client, which is known when the client has been let in. */
     synchronized void permissions(Permissions allowed) {
         permissions = allowed;
     }
 
-    synchronized boolean mayPublish(ClientWill asked) {
-        return permissions == null
-                || permissions.mayPublish(
-                        asked.publication().getTopic(),
-                        asked.publication().getQos(),
-                        asked.publication().getRetain());
+    /** Whether the other extension lets the client publish. */
+    synchronized boolean mayPublish(String topic, int qos, boolean retain) {
+        return permissions == null || permissions.mayPublish(topic, qos, retain);
+    }
+
+    /** Whether the other extension lets the client subscribe. */
+    synchronized boolean maySubscribe(String topicFilter, int qos) {
+        return permissions == null || permissions.maySubscribe(topicFilter, qos);
+    }
+
+    /** Logs that the client was denied something. */
+    void denied(Audit audit, String packet, String reason, String detail) {
+        audit.denied(packet, client, user(), address, reason, detail);
     }
 
     /**
      * Notes the client's admission and rights, if the connection is still open and {@code first} succeeds; else returns
      * false.
      */
-    synchronized boolean admit(Admission shown, Rights granted, BooleanSupplier first) {
+    synchronized boolean admit(Admission shown, Acl granted, BooleanSupplier first) {
         if (closed || !first.getAsBoolean()) {
             return false;
         }
@@ -184,13 +120,13 @@ final class Connection {
     }
 
     /** Empty until the client is admitted, and always if there is no security file. */
-    synchronized Optional<Rights> rights() {
+    synchronized Optional<Acl> rights() {
         return Optional.ofNullable(rights);
     }
 
     /** The user that the client has proved to be; before that, the user name in its CONNECT. */
     synchronized String user() {
-        return admission == null ? userName : admission.who().user().orElse("");
+        return admission == null ? userName : admission.user().orElse("");
     }
 
     /** Sets a task that is cancelled when the connection ends. */
@@ -212,28 +148,11 @@ final class Connection {
         }
     }
 
-    synchronized void subscribeGate(SubscribeGate gate) {
-        subscribeGate = gate;
+    synchronized void authorizer(SubscriptionAuthorizer subscribes) {
+        authorizer = subscribes;
     }
 
-    synchronized @Nullable SubscribeGate subscribeGate() {
-        return subscribeGate;
-    }
-
-    /** A SUBSCRIBE begins. */
-    synchronized void ask(int packetId, List<Asked> filters) {
-        subscribes.put(packetId, new Subscribe(filters, filters.iterator()));
-    }
-
-    /** The next topic filter of a SUBSCRIBE to be authorized; null if HiveMQ asks for more than it had. */
-    synchronized @Nullable Asked nextToAuthorize(int packetId) {
-        Subscribe subscribe = subscribes.get(packetId);
-        return subscribe == null || !subscribe.toAuthorize.hasNext() ? null : subscribe.toAuthorize.next();
-    }
-
-    /** Returns the topic filters of a SUBSCRIBE that is being answered, and forgets them. */
-    synchronized List<Asked> answered(int packetId) {
-        Subscribe subscribe = subscribes.remove(packetId);
-        return subscribe == null ? List.of() : subscribe.filters;
+    synchronized @Nullable SubscriptionAuthorizer authorizer() {
+        return authorizer;
     }
 }

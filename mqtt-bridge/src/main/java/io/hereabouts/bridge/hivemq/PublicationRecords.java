@@ -1,12 +1,13 @@
 package io.hereabouts.bridge.hivemq;
 
-import com.hivemq.extension.sdk.api.packets.general.UserProperties;
+import com.hivemq.extension.sdk.api.packets.general.ModifiableUserProperties;
 import com.hivemq.extension.sdk.api.packets.publish.PayloadFormatIndicator;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
-import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.bridge.hivemq.internal.ClientQueues;
+import io.hereabouts.bridge.publish.PublishRules;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
-import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,16 +29,57 @@ final class PublicationRecords {
     private static final long RUN = new SecureRandom().nextLong();
     private static final AtomicLong LAST = new AtomicLong();
 
-    private final EdgeId edge;
-    private final UserPropertyNames names;
+    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
 
-    PublicationRecords(EdgeId edge, UserPropertyNames names) {
-        this.edge = edge;
-        this.names = names;
+    /** The user properties that only the edge may set. */
+    private static final List<String> RESERVED =
+            List.of(NAMES.neighborhoodId(), NAMES.publicationId(), ClientQueues.TAG_PROPERTY);
+
+    private final EdgeRuntime runtime;
+
+    PublicationRecords(EdgeRuntime runtime) {
+        this.runtime = runtime;
+    }
+
+    /** What the rules need to know of a PUBLISH or a will. */
+    static PublishRules.Facts facts(PublishPacket publish, List<String> entities) {
+        return new PublishRules.Facts(
+                publish.getTopic(),
+                publish.getQos().getQosNumber(),
+                publish.getRetain(),
+                publish.getPayload().map(ByteBuffer::remaining).orElse(0),
+                bytesBesidesPayload(publish),
+                entities);
+    }
+
+    /** The values of the {@code entity} properties. */
+    static List<String> entities(PublishPacket publish) {
+        return publish.getUserProperties().getAllForName(NAMES.entity());
+    }
+
+    /** Removes and counts the user properties that only the edge may set. */
+    void strip(ModifiableUserProperties properties) {
+        int stripped = 0;
+        for (String reserved : RESERVED) {
+            stripped += properties.removeName(reserved).size();
+        }
+        if (stripped > 0) {
+            runtime.metrics().stripped(stripped);
+        }
+    }
+
+    /** Counts the user properties that only the edge may set, of a packet that does not stay with HiveMQ. */
+    void countReserved(PublishPacket publish) {
+        long reserved = publish.getUserProperties().asList().stream()
+                .filter(p -> RESERVED.contains(p.getName()))
+                .count();
+        if (reserved > 0) {
+            runtime.metrics().stripped((int) reserved);
+        }
     }
 
     /** The bytes in the record that the client chooses, without the payload. */
-    static long bytesBesidesPayload(PublishPacket publish) {
+    private static long bytesBesidesPayload(PublishPacket publish) {
         long bytes = utf8(publish.getTopic());
         bytes += publish.getContentType().map(PublicationRecords::utf8).orElse(0);
         bytes += publish.getResponseTopic().map(PublicationRecords::utf8).orElse(0);
@@ -47,32 +89,6 @@ final class PublicationRecords {
             bytes += PROPERTY_BYTES + utf8(property.getName()) + utf8(property.getValue());
         }
         return bytes;
-    }
-
-    /**
-     * Whether the PUBLISH is to be retained and there is no memory for it. This is an estimate: the record also has
-     * some dozen bytes more, and the client's name.
-     */
-    static boolean noRoomToRetain(PublishPacket publish, String entity, Bridge bridge) {
-        return publish.getRetain()
-                && !isEmpty(publish)
-                && !bridge.retained().hasRoom(new RetainedKey(publish.getTopic(), entity), bytes(publish));
-    }
-
-    /** The same for one that is about no entity, and is carried. */
-    static boolean noRoomToRetain(PublishPacket publish, Bridge bridge) {
-        return publish.getRetain()
-                && !isEmpty(publish)
-                && !bridge.messages().hasRoom(publish.getTopic(), bytes(publish));
-    }
-
-    private static int bytes(PublishPacket publish) {
-        int payload = publish.getPayload().map(ByteBuffer::remaining).orElse(0);
-        return Math.toIntExact(payload + bytesBesidesPayload(publish));
-    }
-
-    static boolean isEmpty(PublishPacket publish) {
-        return publish.getPayload().map(ByteBuffer::remaining).orElse(0) == 0;
     }
 
     /** The same for a PUBLISH that is sent again, and most likely not for another message. */
@@ -96,30 +112,20 @@ final class PublicationRecords {
         return HexFormat.of().toHexDigits(RUN) + HexFormat.of().toHexDigits(LAST.incrementAndGet());
     }
 
-    /** @param properties the user properties, without those that only the edge may set */
-    Publication of(PublishPacket publish, String client, UserProperties properties, long now) {
-        return of(publish, newId(), client, properties.asList(), now);
-    }
-
-    /** As above, under this publication-id and with the user properties as a list. */
-    Publication of(
-            PublishPacket publish,
-            String id,
-            String client,
-            List<com.hivemq.extension.sdk.api.packets.general.UserProperty> properties,
-            long now) {
-        List<UserProperty> others = properties.stream()
-                .filter(p -> !p.getName().equals(names.entity()))
+    /** The record, without the user properties that only the edge may set. */
+    Publication of(PublishPacket publish, String id, String client) {
+        List<UserProperty> others = publish.getUserProperties().asList().stream()
+                .filter(p -> !p.getName().equals(NAMES.entity()) && !RESERVED.contains(p.getName()))
                 .map(p -> new UserProperty(p.getName(), p.getValue()))
                 .toList();
         return new Publication(
                 publish.getTopic(),
                 id,
                 client,
-                edge.value(),
+                runtime.config().edge().value(),
                 publish.getQos().getQosNumber(),
                 publish.getRetain(),
-                now,
+                runtime.now(),
                 publish.getMessageExpiryInterval()
                         .filter(seconds -> seconds <= MAX_EXPIRY_SECONDS)
                         .orElse(null),

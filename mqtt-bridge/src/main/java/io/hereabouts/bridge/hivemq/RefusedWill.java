@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.hivemq;
 
 import io.hereabouts.bridge.publish.PublishRules;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.Locale;
 
 /**
@@ -9,7 +10,7 @@ import java.util.Locale;
  * @param counted tag of the counter
  * @param code reason code of the CONNACK
  */
-record RefusedWill(String counted, int code, String reason) {
+record RefusedWill(String counted, ReasonCode code, String reason) {
 
     /** For what would be refused as a PUBLISH. */
     static RefusedWill of(PublishRules.Refuse wrong) {

@@ -2,14 +2,15 @@ package io.hereabouts.bridge.hivemq;
 
 import com.hivemq.extension.sdk.api.packets.subscribe.RetainHandling;
 import com.hivemq.extension.sdk.api.packets.subscribe.SubscribePacket;
+import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,13 +22,10 @@ import java.util.Optional;
 final class SubscribeRules {
 
     /** What to do with a topic filter. */
-    sealed interface Decision permits Neighborhood, Plain, Status, Unserved, PassOn, Refuse {}
+    sealed interface Decision {}
 
-    /** It asks for a neighborhood. */
-    record Neighborhood(Subscription wanted) implements Decision {}
-
-    /** It is plain MQTT and gets spatial publications too. */
-    record Plain(Subscription wanted) implements Decision {}
+    /** The edge delivers publications about entities to it. */
+    record Serve(Subscription wanted) implements Decision {}
 
     /** It asks for the status of the client's neighborhoods. */
     record Status(TopicFilter filter) implements Decision {}
@@ -39,7 +37,7 @@ final class SubscribeRules {
     record PassOn() implements Decision {}
 
     /** @param reason tag of the counter */
-    record Refuse(String reason, int code, String text) implements Decision {}
+    record Refuse(String reason, ReasonCode code, String text) implements Decision {}
 
     /** Whether the client may subscribe. */
     interface Permitted {
@@ -51,27 +49,17 @@ final class SubscribeRules {
         boolean test(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood);
     }
 
-    private static final int IMPLEMENTATION_SPECIFIC = 0x83;
-    private static final int NOT_AUTHORIZED = 0x87;
-    private static final int TOPIC_FILTER_INVALID = 0x8F;
     private static final int MAX_TOPIC_FILTER_BYTES = 65_535;
     private static final int HIDING_BYTES = HiddenTopics.hide("", "", "").length();
 
-    private final UserPropertyNames names;
-    private final DescriptorParser descriptors;
+    private final ConstraintParser constraints;
     private final String client;
     private final Permitted permitted;
     private final Granted granted;
 
-    SubscribeRules(
-            UserPropertyNames names,
-            DescriptorParser descriptors,
-            String client,
-            Permitted permitted,
-            Granted granted) {
+    SubscribeRules(ConstraintParser constraints, String client, Permitted permitted, Granted granted) {
         this.granted = granted;
-        this.names = names;
-        this.descriptors = descriptors;
+        this.constraints = constraints;
         this.client = client;
         this.permitted = permitted;
     }
@@ -84,12 +72,12 @@ final class SubscribeRules {
             // HiveMQ may disconnect the client for this, but only after the authorizers: so nothing must be started
             // here, and what HiveMQ takes for well-formed must not get past the rules.
             filters.forEach(f -> decisions.add(new Refuse(
-                    "malformed_topic_filter", TOPIC_FILTER_INVALID, "a topic filter of the packet is malformed")));
+                    "malformed_topic_filter",
+                    ReasonCode.TOPIC_FILTER_INVALID,
+                    "a topic filter of the packet is malformed")));
             return decisions;
         }
-        List<String> texts = packet.getUserProperties().getAllForName(names.neighborhood());
-        List<String> ids = packet.getUserProperties().getAllForName(names.neighborhoodId());
-        Asking asking = asking(texts, ids);
+        ConstraintParser.Result constraint = constraints.parse(packet.getUserProperties()::getAllForName);
         for (com.hivemq.extension.sdk.api.packets.subscribe.Subscription f : filters) {
             Subscription.Options options = new Subscription.Options(
                     f.getQos().getQosNumber(),
@@ -97,44 +85,12 @@ final class SubscribeRules {
                     f.getRetainAsPublished(),
                     retainHandling(f.getRetainHandling()),
                     packet.getSubscriptionIdentifier().orElse(null));
-            decisions.add(decide(f.getTopicFilter(), options, asking));
+            decisions.add(decide(f.getTopicFilter(), options, constraint));
         }
         return decisions;
     }
 
-    /** What the packet's properties ask for. */
-    private sealed interface Asking permits AskPlain, AskNeighborhood, AskBadly {}
-
-    private record AskPlain() implements Asking {}
-
-    private record AskNeighborhood(String id, NeighborhoodDescriptor descriptor) implements Asking {}
-
-    private record AskBadly(Refuse refuse) implements Asking {}
-
-    private Asking asking(List<String> texts, List<String> ids) {
-        if (texts.isEmpty()) {
-            return ids.isEmpty()
-                    ? new AskPlain()
-                    : badly("no_neighborhood", names.neighborhoodId() + ": given without " + names.neighborhood());
-        }
-        if (texts.size() > 1) {
-            return badly("second_neighborhood", names.neighborhood() + ": expected one, found " + texts.size());
-        }
-        if (ids.size() > 1) {
-            return badly("second_neighborhood_id", names.neighborhoodId() + ": expected one, found " + ids.size());
-        }
-        if (!ids.isEmpty() && ids.get(0).isEmpty()) {
-            return badly("empty_neighborhood_id", names.neighborhoodId() + ": is empty");
-        }
-        try {
-            NeighborhoodDescriptor descriptor = descriptors.parse(texts.get(0));
-            return new AskNeighborhood(ids.isEmpty() ? descriptor.id().value() : ids.get(0), descriptor);
-        } catch (InvalidDescriptorException e) {
-            return badly("descriptor", names.neighborhood() + ": " + e.getMessage());
-        }
-    }
-
-    private Decision decide(String filter, Subscription.Options options, Asking asking) {
+    private Decision decide(String filter, Subscription.Options options, ConstraintParser.Result constraint) {
         SubscribedFilter subscribed = SubscribedFilter.parse(filter);
         TopicFilter inner = subscribed.topicFilter();
         boolean shared = !subscribed.share().isNone();
@@ -142,61 +98,55 @@ final class SubscribeRules {
         if (HiddenTopics.isHidden(inner.value()) || (shared && status)) {
             return new Refuse(
                     "hidden_topic",
-                    TOPIC_FILTER_INVALID,
+                    ReasonCode.TOPIC_FILTER_INVALID,
                     filter + ": topics below " + HiddenTopics.ROOT + " are internal, but for those below "
                             + HiddenTopics.STATUS + " without $share");
         }
-        if (asking instanceof AskBadly bad) {
-            return bad.refuse();
+        if (constraint instanceof ConstraintParser.Invalid invalid) {
+            return new Refuse(invalid.reason(), ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, invalid.text());
         }
         int levels = inner.levels();
         if (levels > TopicFilter.MAX_LEVELS) {
             return new Refuse(
                     "deep_topic_filter",
-                    TOPIC_FILTER_INVALID,
+                    ReasonCode.TOPIC_FILTER_INVALID,
                     "topic filter has " + levels + " levels, the limit is " + TopicFilter.MAX_LEVELS);
         }
         if (!permitted.test(filter, options.qos())) {
-            return new Refuse("not_authorized", NOT_AUTHORIZED, "not authorized to subscribe to " + filter);
+            return new Refuse("not_authorized", ReasonCode.NOT_AUTHORIZED, "not authorized to subscribe to " + filter);
         }
         if (status) {
             return new Status(inner);
         }
-        Optional<NeighborhoodDescriptor> neighborhood =
-                asking instanceof AskNeighborhood ask ? Optional.of(ask.descriptor()) : Optional.empty();
+        ConstraintParser.Valid valid = (ConstraintParser.Valid) constraint;
+        Optional<NeighborhoodDescriptor> neighborhood = valid.descriptor();
         if (!granted.test(inner, neighborhood)) {
             return new Refuse(
                     "not_authorized",
-                    NOT_AUTHORIZED,
+                    ReasonCode.NOT_AUTHORIZED,
                     "not authorized to subscribe to " + filter
                             + (neighborhood.isPresent() ? " in this neighborhood" : " without a neighborhood"));
         }
-        if (asking instanceof AskNeighborhood ask) {
-            return neighborhood(subscribed, options, ask);
+        Subscription wanted = new Subscription(client, inner, subscribed.share(), valid.constraint(), options);
+        if (wanted.isHidden()) {
+            return hidden(wanted);
         }
         if (shared) {
             return new Unserved("shared");
         }
-        return filter.startsWith("$") ? new PassOn() : new Plain(Subscription.plain(client, inner, options));
+        return filter.startsWith("$") ? new PassOn() : new Serve(wanted);
     }
 
-    private Decision neighborhood(SubscribedFilter filter, Subscription.Options options, AskNeighborhood ask) {
-        int bytes = filter.text().getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
+    private static Decision hidden(Subscription wanted) {
+        int bytes = wanted.filter().text().getBytes(StandardCharsets.UTF_8).length;
         if (bytes + HIDING_BYTES > MAX_TOPIC_FILTER_BYTES) {
             return new Refuse(
                     "long_topic_filter",
-                    TOPIC_FILTER_INVALID,
-                    "topic filter has " + bytes + " bytes, the limit with " + names.neighborhood() + " is "
-                            + (MAX_TOPIC_FILTER_BYTES - HIDING_BYTES));
+                    ReasonCode.TOPIC_FILTER_INVALID,
+                    "topic filter has " + bytes + " bytes, the limit with " + UserPropertyNames.DEFAULT.neighborhood()
+                            + " is " + (MAX_TOPIC_FILTER_BYTES - HIDING_BYTES));
         }
-        return new Neighborhood(new Subscription(
-                client,
-                filter.topicFilter(),
-                filter.share(),
-                ask.id(),
-                ask.descriptor().id(),
-                ask.descriptor().canonicalText(),
-                options));
+        return new Serve(wanted);
     }
 
     private static int retainHandling(RetainHandling handling) {
@@ -205,10 +155,6 @@ final class SubscribeRules {
             case SEND_IF_NEW_SUBSCRIPTION -> 1;
             case DO_NOT_SEND -> 2;
         };
-    }
-
-    private static AskBadly badly(String reason, String text) {
-        return new AskBadly(new Refuse(reason, IMPLEMENTATION_SPECIFIC, text));
     }
 
     private static boolean isMalformed(String filter) {

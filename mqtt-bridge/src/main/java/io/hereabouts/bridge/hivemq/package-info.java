@@ -1,4 +1,4 @@
-/** The edge's place in HiveMQ CE: interceptors, authorizers, and the broker itself. */
+/** Interceptors that translate packets for the features, on HiveMQ's extension SDK. */
 @NullMarked
 package io.hereabouts.bridge.hivemq;
 

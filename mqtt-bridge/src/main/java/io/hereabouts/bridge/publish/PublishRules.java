@@ -1,8 +1,10 @@
 package io.hereabouts.bridge.publish;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +25,14 @@ public final class PublishRules {
      * It is refused: at QoS 0 dropped and counted, else answered.
      *
      * @param code a PUBACK's reason code, or a DISCONNECT's
-     * @param disconnects whether the code can only be said by a DISCONNECT
      */
-    public record Refuse(Reason reason, int code, boolean disconnects, String text) implements Decision {}
+    public record Refuse(Reason reason, ReasonCode code, String text) implements Decision {
+
+        /** Whether only a DISCONNECT can carry the code. */
+        public boolean disconnects() {
+            return code == ReasonCode.PACKET_TOO_LARGE;
+        }
+    }
 
     /** Why publications are refused; also the tag of the counter. */
     public enum Reason {
@@ -35,35 +42,21 @@ public final class PublishRules {
         TOO_LARGE,
         UNKNOWN_ENTITY,
         RETAINED_FULL,
-        KAFKA_DOWN
+        KAFKA_DOWN,
+        BUG
     }
 
     /**
-     * What the decision depends on.
+     * What the decision depends on of a PUBLISH or a will.
      *
      * @param otherBytes of topic, user properties, response topic, correlation data and content type
-     * @param noRoomToRetain whether it is to be retained and the edge has no memory left for that
-     * @param entities the values of the {@code entity} properties, at least one
-     * @param permitted whether the client may publish to the topic about this entity
-     * @param kafkaDown whether Kafka is known not to answer
+     * @param entities the values of the {@code entity} properties
      */
     public record Facts(
-            String topic,
-            int qos,
-            boolean noRoomToRetain,
-            int payloadBytes,
-            long otherBytes,
-            List<String> entities,
-            Predicate<EntityId> permitted,
-            boolean kafkaDown) {}
+            String topic, int qos, boolean retain, int payloadBytes, long otherBytes, List<String> entities) {}
 
     private static final int AT_LEAST_ONCE = 1;
     private static final int EXACTLY_ONCE = 2;
-
-    private static final int IMPLEMENTATION_SPECIFIC = 0x83;
-    private static final int NOT_AUTHORIZED = 0x87;
-    private static final int PACKET_TOO_LARGE = 0x95;
-    private static final int QUOTA_EXCEEDED = 0x97;
 
     /** The Kafka topic takes 2 MiB; the rest is for client id, entity and the other fields of the record. */
     private static final int MAX_TOTAL_BYTES = 2_000_000;
@@ -71,24 +64,47 @@ public final class PublishRules {
     private final String property;
     private final int maxPayloadBytes;
     private final Predicate<EntityId> known;
+    private final Predicate<Facts> canRetain;
+    private final BooleanSupplier kafkaDown;
 
     /**
      * @param property the user property that names the entity, for the texts of refusals
      * @param known whether an entity may be published about
+     * @param canRetain whether there is memory to retain a message
+     * @param kafkaDown whether Kafka is known not to answer
      */
-    public PublishRules(String property, int maxPayloadBytes, Predicate<EntityId> known) {
+    PublishRules(
+            String property,
+            int maxPayloadBytes,
+            Predicate<EntityId> known,
+            Predicate<Facts> canRetain,
+            BooleanSupplier kafkaDown) {
         this.property = property;
         this.maxPayloadBytes = maxPayloadBytes;
         this.known = known;
+        this.canRetain = canRetain;
+        this.kafkaDown = kafkaDown;
     }
 
-    /** The decision, and for a refusal the first thing that is wrong. */
-    public Decision decide(Facts facts) {
+    /**
+     * Decides on a message with at least one entity; a refusal names the first thing that is wrong.
+     *
+     * @param permitted whether the client may publish to the topic about an entity
+     */
+    public Decision decide(Facts facts, Predicate<EntityId> permitted) {
+        Decision decision = decideWill(facts, permitted);
+        // at QoS 2 it is accepted nevertheless, and written when Kafka answers
+        return decision instanceof Take && kafkaDown.getAsBoolean() && facts.qos() != EXACTLY_ONCE
+                ? kafkaDown()
+                : decision;
+    }
+
+    /** As {@link #decide}, for a will: it is published later, so Kafka's present state does not matter. */
+    public Decision decideWill(Facts facts, Predicate<EntityId> permitted) {
         if (facts.entities().size() > 1) {
-            return refuse(
+            return new Refuse(
                     Reason.SECOND_ENTITY,
-                    IMPLEMENTATION_SPECIFIC,
-                    false,
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                     "user property '" + property + "': expected one, found "
                             + facts.entities().size());
         }
@@ -96,98 +112,91 @@ public final class PublishRules {
         try {
             entity = EntityId.of(facts.entities().get(0));
         } catch (IllegalArgumentException e) {
-            return refuse(
+            return new Refuse(
                     Reason.BAD_ENTITY,
-                    IMPLEMENTATION_SPECIFIC,
-                    false,
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                     "user property '" + property + "': " + e.getMessage());
         }
         Refuse tooLarge = tooLarge(facts.payloadBytes(), facts.otherBytes(), "with '" + property + "'");
         if (tooLarge != null) {
             return tooLarge;
         }
-        if (!facts.permitted().test(entity)) {
+        if (!permitted.test(entity)) {
             return notAuthorized(facts.topic(), Optional.of(entity));
         }
         if (!known.test(entity)) {
-            return refuse(
+            return new Refuse(
                     Reason.UNKNOWN_ENTITY,
-                    IMPLEMENTATION_SPECIFIC,
-                    false,
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                     "user property '" + property + "': the world has no entity " + entity);
         }
-        if (facts.noRoomToRetain()) {
+        if (exceedsRetained(facts)) {
             return retainedFull("no more publications with '" + property + "'");
         }
-        // at QoS 2 it is taken nevertheless, and written when Kafka answers
-        if (facts.kafkaDown() && facts.qos() != EXACTLY_ONCE) {
-            return kafkaDown();
-        }
+
         return new Take(entity);
     }
 
     /**
-     * What is wrong with a message without entity that is to be carried to other edges.
-     *
-     * @param otherBytes as in {@link Facts}
-     * @param noRoomToRetain as in {@link Facts}
-     * @param kafkaDown whether Kafka is known not to answer; at QoS 0 the message goes to this edge's clients
-     *     nevertheless
+     * Checks a message without entity on a bridged topic. While Kafka is down, one of QoS 0 still goes to this edge's
+     * clients.
      */
-    public Optional<Refuse> carried(
-            int qos, int payloadBytes, long otherBytes, boolean noRoomToRetain, boolean kafkaDown) {
-        Refuse tooLarge = tooLarge(payloadBytes, otherBytes, "on a topic of bridge.topics");
+    public Optional<Refuse> checkBridged(Facts facts) {
+        return checkBridgedWill(facts)
+                .or(() -> kafkaDown.getAsBoolean() && facts.qos() == AT_LEAST_ONCE
+                        ? Optional.of(kafkaDown())
+                        : Optional.empty());
+    }
+
+    /** As {@link #checkBridged}, for a will. */
+    public Optional<Refuse> checkBridgedWill(Facts facts) {
+        Refuse tooLarge = tooLarge(facts.payloadBytes(), facts.otherBytes(), "on a topic of bridge.topics");
         if (tooLarge != null) {
             return Optional.of(tooLarge);
         }
-        if (noRoomToRetain) {
-            return Optional.of(retainedFull("no more messages on topics of bridge.topics"));
-        }
-        return kafkaDown && qos == AT_LEAST_ONCE ? Optional.of(kafkaDown()) : Optional.empty();
+        return exceedsRetained(facts)
+                ? Optional.of(retainedFull("no more messages on topics of bridge.topics"))
+                : Optional.empty();
+    }
+
+    private boolean exceedsRetained(Facts facts) {
+        return facts.retain() && facts.payloadBytes() > 0 && !canRetain.test(facts);
     }
 
     /** The refusal for a client that may not publish this. It is the same whether or not the world has the entity. */
     public static Refuse notAuthorized(String topic, Optional<EntityId> entity) {
-        return refuse(
+        return new Refuse(
                 Reason.NOT_AUTHORIZED,
-                NOT_AUTHORIZED,
-                false,
+                ReasonCode.NOT_AUTHORIZED,
                 "not authorized to publish to " + topic
                         + entity.map(id -> " about " + id).orElse(""));
     }
 
     private static Refuse retainedFull(String what) {
-        return refuse(
+        return new Refuse(
                 Reason.RETAINED_FULL,
-                QUOTA_EXCEEDED,
-                false,
+                ReasonCode.QUOTA_EXCEEDED,
                 what + " can be retained, the limit is edge.retained-bytes");
     }
 
     private static Refuse kafkaDown() {
-        return refuse(Reason.KAFKA_DOWN, QUOTA_EXCEEDED, false, "Kafka does not answer, try again later");
+        return new Refuse(Reason.KAFKA_DOWN, ReasonCode.QUOTA_EXCEEDED, "Kafka does not answer, try again later");
     }
 
     private @Nullable Refuse tooLarge(int payloadBytes, long otherBytes, String where) {
         if (payloadBytes > maxPayloadBytes) {
-            return refuse(
+            return new Refuse(
                     Reason.TOO_LARGE,
-                    PACKET_TOO_LARGE,
-                    true,
+                    ReasonCode.PACKET_TOO_LARGE,
                     "payload has " + payloadBytes + " bytes, the limit " + where + " is " + maxPayloadBytes);
         }
         long total = payloadBytes + otherBytes;
         return total > MAX_TOTAL_BYTES
-                ? refuse(
+                ? new Refuse(
                         Reason.TOO_LARGE,
-                        PACKET_TOO_LARGE,
-                        true,
+                        ReasonCode.PACKET_TOO_LARGE,
                         "payload, topic and properties have " + total + " bytes, the limit " + where + " is "
                                 + MAX_TOTAL_BYTES)
                 : null;
-    }
-
-    private static Refuse refuse(Reason reason, int code, boolean disconnects, String text) {
-        return new Refuse(reason, code, disconnects, text);
     }
 }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>The file is a table of slots, each used again when it is free. It is never forced to disk: it outlives the process,
  * and perhaps not the machine. Where it cannot be written, publishing goes on without it. Thread-safe.
  */
-public final class UnreleasedIds implements AutoCloseable {
+final class UnreleasedIds implements AutoCloseable {
 
     /** Nothing tells of a session that expires, so what those have left stays until its slots are needed. */
     static final int SLOTS = 1 << 17;

@@ -1,4 +1,4 @@
-/** Which spatial publications are taken and which are refused. Pure. */
+/** Which publications are accepted, and how they are written to Kafka. */
 @NullMarked
 package io.hereabouts.bridge.publish;
 

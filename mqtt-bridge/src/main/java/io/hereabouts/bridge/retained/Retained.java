@@ -1,16 +1,22 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.Expiry;
+import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.util.function.Predicate;
 
 /**
  * A publication that is retained for its topic name and entity. Kept as bytes, which take the least memory. Immutable.
  */
 public final class Retained {
+
+    /** About how much memory the objects around a publication take. */
+    private static final int OVERHEAD_BYTES = 256;
 
     private final RetainedKey key;
     private final SourcePosition position;
@@ -37,6 +43,30 @@ public final class Retained {
             throw new UndecodableException("a publication to another topic than its key says");
         }
         return new Retained(key, position, framed, Expiry.of(publication, appendedAt));
+    }
+
+    /**
+     * About how much memory a retained publication takes.
+     *
+     * @param framed bytes of its record
+     */
+    public static long bytes(RetainedKey key, int framed) {
+        return OVERHEAD_BYTES + 2L * (key.topic().length() + key.entity().length()) + framed;
+    }
+
+    /** This as a constraint sees it; the publication is decoded only if the constraint asks for it. */
+    Constraint.Candidate candidate(Predicate<NeighborhoodId> entityIsIn) {
+        return new Constraint.Candidate() {
+            @Override
+            public Publication publication() {
+                return Retained.this.publication();
+            }
+
+            @Override
+            public boolean isIn(NeighborhoodId neighborhood) {
+                return entityIsIn.test(neighborhood);
+            }
+        };
     }
 
     public RetainedKey key() {

@@ -1,8 +1,9 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.ClientDeliveries;
-import io.hereabouts.bridge.delivery.Copy;
-import io.hereabouts.bridge.delivery.Outgoing;
+import io.hereabouts.bridge.delivery.DeliveryInterceptor;
+import io.hereabouts.bridge.delivery.FanOut;
+import io.hereabouts.bridge.delivery.OutboundPublish;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -22,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * after a newer one of the same topic name and entity. {@link RetainedFeed} finds the candidates where the Kafka topics
  * are read; what has been delivered is known here. Decides only. Owned by the edge's thread.
  */
-public final class RetainedDeliveries {
+final class RetainedDeliveries {
 
     /** Requests to the reader of the Kafka topics; they do not hold up the edge's thread. */
     public interface Requests {
-        void subscribed(Wanted wanted);
+        void subscribed(RetainedRequest wanted);
 
         /**
          * There are subscriptions to these neighborhoods, which are to get what is retained about entities that come
@@ -45,7 +46,7 @@ public final class RetainedDeliveries {
     private final RetainedTable table;
     private final ClientDeliveries deliveries;
     private final Requests requests;
-    private final LastLive live = new LastLive();
+    private final LastDeliveredPositions live = new LastDeliveredPositions();
     private final Map<Subscription.Key, Long> since = new HashMap<>();
     private long clock;
 
@@ -71,7 +72,7 @@ public final class RetainedDeliveries {
         if (isNew || wants) {
             since.put(subscription.key(), clock);
         }
-        requests.subscribed(new Wanted(subscription, clock, wants));
+        requests.subscribed(new RetainedRequest(subscription, clock, wants));
     }
 
     /**
@@ -83,6 +84,14 @@ public final class RetainedDeliveries {
         if (publication.getRetain() || !table.isEmpty()) {
             live.note(new RetainedKey(publication.getTopic(), entity), position, handles, ++clock);
         }
+    }
+
+    /** Records a delivery that is live; returns the handles unchanged. */
+    List<Long> intercept(DeliveryInterceptor.Routed routed, List<Long> handles) {
+        if (routed.live()) {
+            live(routed.entity(), routed.publication(), routed.position(), handles);
+        }
+        return handles;
     }
 
     /** Entities are no longer in a neighborhood. */
@@ -103,11 +112,11 @@ public final class RetainedDeliveries {
     }
 
     /** Delivers the publications to the subscriptions that are missing them. */
-    public void handOut(List<HandOut> all, long now) {
+    public void handOut(List<RetainedCandidate> all, long now) {
         all.forEach(each -> handOut(each, now));
     }
 
-    private void handOut(HandOut handOut, long now) {
+    private void handOut(RetainedCandidate handOut, long now) {
         Retained retained = handOut.retained();
         RetainedKey key = retained.key();
         Set<Subscription> to = new LinkedHashSet<>();
@@ -120,7 +129,7 @@ public final class RetainedDeliveries {
         handOut.neighborhoods()
                 .forEach((neighborhood, asOf) ->
                         subscriptions.forEachMatching(neighborhood.handle(), key.topic(), subscription -> {
-                            if (subscription.neighborhood().equals(neighborhood)
+                            if (subscription.constraint().matches(retained.candidate(neighborhood::equals))
                                     && subscription.options().retainHandling() != NEVER
                                     && since(subscription) <= asOf) {
                                 to.add(subscription);
@@ -132,24 +141,14 @@ public final class RetainedDeliveries {
             return;
         }
         Publication publication = retained.publication();
-        String publisher = publication.getEdge().isEmpty() ? "" : publication.getPublisher();
+
         int bytes = retained.framed().length + OVERHEAD_BYTES;
         for (Subscription subscription : to) {
-            if (!(subscription.options().noLocal() && subscription.client().equals(publisher))) {
-                Copy copy = copy(subscription, publication.getQos());
-                deliveries.offer(Outgoing.retained(copy, key.entity(), publication, retained.expiresAt(), bytes), now);
-            }
+            FanOut.to(subscription, publication)
+                    .ifPresent(recipient -> deliveries.offer(
+                            OutboundPublish.retained(recipient, key.entity(), publication, retained.expiresAt(), bytes),
+                            now));
         }
-    }
-
-    private static Copy copy(Subscription subscription, int publishedQos) {
-        Integer identifier = subscription.options().identifier();
-        return new Copy(
-                subscription.client(),
-                Math.min(publishedQos, subscription.options().qos()),
-                subscription.isPlain() ? List.of() : List.of(subscription.id()),
-                identifier == null ? List.of() : List.of(identifier),
-                subscription);
     }
 
     private long since(Subscription subscription) {

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.neighborhood.Membership;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.kafka.RetainedKey;
@@ -28,12 +29,12 @@ import java.util.function.Predicate;
  * known whether the subscription got it when it was published, and nothing older can come after it. Decides only; time
  * is an argument in milliseconds. Owned by the thread that reads the Kafka topics.
  */
-public final class RetainedFeed {
+final class RetainedFeed {
 
     /** How many candidates of one key wait: the first, because it may be due soon, and the last. */
     private static final int OF_ONE_KEY = 2;
 
-    private record Fresh(Wanted wanted, long until) {}
+    private record Fresh(RetainedRequest wanted, long until) {}
 
     private record Young(Subscription subscription, long until) {}
 
@@ -55,7 +56,7 @@ public final class RetainedFeed {
     }
 
     private final RetainedTable table;
-    private final Members members;
+    private final Membership members;
     private final long graceMillis;
     private final Deque<Fresh> fresh = new ArrayDeque<>();
     private final List<Young> young = new ArrayList<>();
@@ -64,14 +65,14 @@ public final class RetainedFeed {
     private long servedUpTo;
 
     /** @param graceMillis how long after a publication is in Kafka its retained record may follow */
-    public RetainedFeed(RetainedTable table, Members members, long graceMillis) {
+    public RetainedFeed(RetainedTable table, Membership members, long graceMillis) {
         this.table = table;
         this.members = members;
         this.graceMillis = graceMillis;
     }
 
     /** A subscription begins to be served. */
-    public void subscribed(Wanted wanted, long now) {
+    public void subscribed(RetainedRequest wanted, long now) {
         fresh.add(new Fresh(wanted, now + graceMillis));
     }
 
@@ -93,12 +94,12 @@ public final class RetainedFeed {
         Set<NeighborhoodId> all = new HashSet<>();
         for (Fresh each : fresh) {
             Subscription subscription = each.wanted().subscription();
-            if (each.wanted().retained() && !subscription.isPlain()) {
+            if (each.wanted().retained() && !subscription.neighborhood().isEverywhere()) {
                 all.add(subscription.neighborhood());
             }
         }
         for (Young each : young) {
-            if (!each.subscription().isPlain()) {
+            if (!each.subscription().neighborhood().isEverywhere()) {
                 all.add(each.subscription().neighborhood());
             }
         }
@@ -113,7 +114,7 @@ public final class RetainedFeed {
      */
     public void serve(long since, long now) {
         while (!fresh.isEmpty() && fresh.getFirst().wanted().since() <= since) {
-            Wanted wanted = fresh.removeFirst().wanted();
+            RetainedRequest wanted = fresh.removeFirst().wanted();
             servedUpTo = wanted.since();
             if (wanted.retained()) {
                 Subscription subscription = wanted.subscription();
@@ -181,7 +182,7 @@ public final class RetainedFeed {
      *
      * @param routed whether all up to this one has been routed and has reached this edge
      */
-    public List<HandOut> due(Predicate<Retained> routed, long now) {
+    public List<RetainedCandidate> due(Predicate<Retained> routed, long now) {
         List<Candidate> due = new ArrayList<>();
         for (Iterator<Deque<Candidate>> all = waiting.values().iterator(); all.hasNext(); ) {
             Deque<Candidate> ofKey = all.next();
@@ -202,7 +203,7 @@ public final class RetainedFeed {
         }
         return due.stream()
                 .sorted(Comparator.comparing(c -> c.retained.position()))
-                .map(c -> new HandOut(c.retained, c.subscriptions, c.neighborhoods))
+                .map(c -> new RetainedCandidate(c.retained, c.subscriptions, c.neighborhoods))
                 .toList();
     }
 
@@ -223,15 +224,16 @@ public final class RetainedFeed {
 
     private boolean isFor(Subscription subscription, Retained retained) {
         return subscription.topicFilter().matches(retained.key().topic())
-                && (subscription.isPlain()
-                        || members.contains(
-                                subscription.neighborhood(), retained.key().entity()));
+                && subscription
+                        .constraint()
+                        .matches(retained.candidate(neighborhood ->
+                                members.contains(neighborhood, retained.key().entity())));
     }
 
     /** Goes through the entities that something is retained about, or through the neighborhood, whichever are fewer. */
     private void forEachOf(Subscription subscription, Consumer<Retained> each) {
         NeighborhoodId neighborhood = subscription.neighborhood();
-        boolean few = !subscription.isPlain() && members.count(neighborhood) < table.entityCount();
+        boolean few = !neighborhood.isEverywhere() && members.count(neighborhood) < table.entityCount();
         for (String entity : few ? members.of(neighborhood) : table.entities()) {
             for (Retained retained : table.about(entity)) {
                 if (isFor(subscription, retained)) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * not taken. Changed and walked through by one thread, which reads the Kafka topic; any thread may ask whether there is
  * room and what a key has.
  */
-public final class RetainedTable {
+final class RetainedTable {
 
     /** What a record meant for the table. */
     public enum Change {
@@ -29,9 +29,6 @@ public final class RetainedTable {
         /** There is a newer one, which should stand in Kafka, too. */
         OLDER
     }
-
-    /** About how much memory the objects around a publication take. */
-    private static final int OVERHEAD_BYTES = 256;
 
     /**
      * Memory for clears. They are remembered so that an older publication that comes after one is known to be older.
@@ -51,15 +48,6 @@ public final class RetainedTable {
         this.maxBytes = maxBytes;
     }
 
-    /**
-     * About how much memory a retained publication takes.
-     *
-     * @param framed bytes of its record
-     */
-    public static long bytes(RetainedKey key, int framed) {
-        return OVERHEAD_BYTES + 2L * (key.topic().length() + key.entity().length()) + framed;
-    }
-
     /** Takes note of a retained publication. */
     public Change put(Retained next) {
         RetainedKey key = next.key();
@@ -69,7 +57,7 @@ public final class RetainedTable {
             remove(key);
             all.put(key, next);
             byEntity.computeIfAbsent(key.entity(), e -> new ArrayList<>(1)).add(key);
-            bytes.addAndGet(bytes(key, next.framed().length));
+            bytes.addAndGet(Retained.bytes(key, next.framed().length));
         }
         return change;
     }
@@ -159,24 +147,24 @@ public final class RetainedTable {
     /** Whether there is memory to retain a record of this length under the key. For any thread. */
     public boolean hasRoom(RetainedKey key, int framed) {
         Retained before = all.get(key);
-        long freed = before == null ? 0 : bytes(key, before.framed().length);
-        return bytes.get() + reserved.get() - freed + bytes(key, framed) <= maxBytes;
+        long freed = before == null ? 0 : Retained.bytes(key, before.framed().length);
+        return bytes.get() + reserved.get() - freed + Retained.bytes(key, framed) <= maxBytes;
     }
 
     private void noteClear(RetainedKey key, SourcePosition position) {
         if (clears.put(key, position) == null) {
-            clearsBytes += bytes(key, 0);
+            clearsBytes += Retained.bytes(key, 0);
         }
         Iterator<RetainedKey> eldest = clears.keySet().iterator();
         while (clearsBytes > CLEARS_BYTES && eldest.hasNext()) {
-            clearsBytes -= bytes(eldest.next(), 0);
+            clearsBytes -= Retained.bytes(eldest.next(), 0);
             eldest.remove();
         }
     }
 
     private void forgetClear(RetainedKey key) {
         if (clears.remove(key) != null) {
-            clearsBytes -= bytes(key, 0);
+            clearsBytes -= Retained.bytes(key, 0);
         }
     }
 
@@ -189,7 +177,7 @@ public final class RetainedTable {
     private void remove(RetainedKey key) {
         Retained before = all.remove(key);
         if (before != null) {
-            bytes.addAndGet(-bytes(key, before.framed().length));
+            bytes.addAndGet(-Retained.bytes(key, before.framed().length));
             List<RetainedKey> about = byEntity.get(key.entity());
             if (about != null) {
                 about.remove(key);

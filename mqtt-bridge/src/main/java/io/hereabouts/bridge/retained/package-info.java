@@ -1,4 +1,4 @@
-/** Which retained publications there are, and who is to get which of them when. Pure. */
+/** Retained publications about entities. */
 @NullMarked
 package io.hereabouts.bridge.retained;
 

@@ -9,7 +9,7 @@ import java.util.Map;
  * belongs to the task with the highest owner number; what a deposed one says no longer counts. An owner has loaded
  * everything before its number, which is the offset of its own record. Owned by one thread.
  */
-public final class AppliedPositions {
+final class AppliedPositions {
 
     private static final class Position {
         long owner = -1;

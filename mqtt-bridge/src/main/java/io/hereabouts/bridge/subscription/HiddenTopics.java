@@ -69,11 +69,6 @@ public final class HiddenTopics {
         }
     }
 
-    /** The topic as clients know it. */
-    public static String restore(String topic) {
-        return topic.startsWith(NEIGHBORHOODS) && topic.length() > PREFIX_CHARS ? topic.substring(PREFIX_CHARS) : topic;
-    }
-
     /** True for topics below {@link #ROOT} but not below {@link #STATUS}. */
     public static boolean isHidden(String topic) {
         return topic.startsWith(ROOT) && !isStatus(topic);

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +32,7 @@ final class Interests {
     interface Waiter {
         void active();
 
-        void refused(int reasonCode, String reason);
+        void refused(ReasonCode reasonCode, String reason);
     }
 
     /** The longest time until a request is repeated for which no SUBSCRIBE waits. */
@@ -158,15 +159,14 @@ final class Interests {
      * A resolver's answer.
      *
      * @param generation that the resolver writes
-     * @param reasonCode 0, or an MQTT reason code from 128 on
      */
-    void resolved(long requestId, int generation, int reasonCode, String reason, List<Position> positions) {
+    void resolved(long requestId, int generation, ReasonCode reasonCode, String reason, List<Position> positions) {
         Interest interest = requested.get(requestId);
         State state = interest == null ? null : states.get(interest);
         if (state == null || !generations.contains(generation)) {
             return;
         }
-        if (reasonCode != 0) {
+        if (reasonCode != ReasonCode.SUCCESS) {
             List<Waiter> waiters = List.copyOf(state.waiters);
             state.waiters.clear();
             waiters.forEach(w -> w.refused(reasonCode, reason));

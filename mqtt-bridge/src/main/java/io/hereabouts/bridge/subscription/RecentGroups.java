@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.bridge.RecentlyUsed;
+import io.hereabouts.bridge.runtime.LruCache;
 import io.hereabouts.model.interest.Group;
 import org.jspecify.annotations.Nullable;
 
@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  * group has no member here any more, publications for it still come, and are for its members elsewhere. Bounded: the
  * group that was asked for longest ago is forgotten first. Owned by one thread.
  */
-public final class RecentGroups {
+final class RecentGroups {
 
     private static final long MOST_BYTES = 8L << 20;
     private static final int GROUP_BYTES = 200;
 
-    private final RecentlyUsed<Long, Group> byHandle = new RecentlyUsed<>(
+    private final LruCache<Long, Group> byHandle = new LruCache<>(
             MOST_BYTES,
             (handle, group) -> GROUP_BYTES + 2 * group.filter().text().length());
 

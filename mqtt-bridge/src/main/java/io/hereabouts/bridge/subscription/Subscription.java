@@ -7,25 +7,17 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription of one client: MQTT's (client, topic filter), and the neighborhood it names if it names one.
+ * One subscription of one client: MQTT's (client, topic filter), and a constraint.
  *
  * @param share {@link ShareName#NONE} if the client gets all that matches
- * @param id the client's {@code neighborhood-id}, or the neighborhood if it chose none; empty for a plain subscription
- * @param neighborhood what is subscribed; {@link NeighborhoodId#EVERYWHERE} for a plain subscription
- * @param descriptor canonical; empty for a plain subscription
- * @param options what MQTT lets a client choose
+ * @param options MQTT's subscription options
  */
 public record Subscription(
-        String client,
-        TopicFilter topicFilter,
-        ShareName share,
-        String id,
-        NeighborhoodId neighborhood,
-        String descriptor,
-        Options options) {
+        String client, TopicFilter topicFilter, ShareName share, Constraint constraint, Options options) {
 
     /**
      * @param qos granted, 0 to 2
@@ -36,30 +28,33 @@ public record Subscription(
             int qos, boolean noLocal, boolean retainAsPublished, int retainHandling, @Nullable Integer identifier) {}
 
     /** What makes a subscription replace another. */
-    public record Key(String client, SubscribedFilter filter, String id) {}
+    public record Key(String client, SubscribedFilter filter, Optional<String> name) {}
 
-    /** One that is not shared. */
-    public Subscription(
-            String client,
-            TopicFilter topicFilter,
-            String id,
-            NeighborhoodId neighborhood,
-            String descriptor,
-            Options options) {
-        this(client, topicFilter, ShareName.NONE, id, neighborhood, descriptor, options);
-    }
-
-    /** A subscription without neighborhood. */
+    /** A subscription without constraint. */
     public static Subscription plain(String client, TopicFilter topicFilter, Options options) {
-        return new Subscription(client, topicFilter, "", NeighborhoodId.EVERYWHERE, "", options);
+        return new Subscription(client, topicFilter, ShareName.NONE, Constraint.NONE, options);
     }
 
     public Key key() {
-        return new Key(client, filter(), id);
+        return new Key(client, filter(), name());
     }
 
-    public boolean isPlain() {
-        return neighborhood.isEverywhere();
+    /** See {@link Constraint#name}. */
+    public Optional<String> name() {
+        return constraint.name();
+    }
+
+    /** See {@link Constraint#neighborhood}. */
+    public NeighborhoodId neighborhood() {
+        return constraint.neighborhood();
+    }
+
+    /**
+     * Whether the broker keeps it under a {@linkplain HiddenTopics hidden topic filter}, so that only the edge delivers
+     * to it.
+     */
+    public boolean isHidden() {
+        return name().isPresent();
     }
 
     /** Whether it is shared: its client belongs to a group, of which one member gets what matches. */
@@ -78,33 +73,29 @@ public record Subscription(
      * @throws IllegalArgumentException if it is not shared
      */
     public Group group() {
-        return new Group(neighborhood, filter());
+        return new Group(neighborhood(), filter());
     }
 
     /** The handle by which deliveries name it: that of its neighborhood, or of its group. */
     public long handle() {
-        return isShared() ? group().handle() : neighborhood.handle();
+        return isShared() ? group().handle() : neighborhood().handle();
     }
 
     /** Whether both get the same deliveries, because they have the neighborhood, or the group, in common. */
     boolean isServedAs(Subscription other) {
-        return neighborhood.equals(other.neighborhood)
+        return neighborhood().equals(other.neighborhood())
                 && share.equals(other.share)
                 && (!isShared() || topicFilter.equals(other.topicFilter));
     }
 
     /** The topic filter under which the broker keeps it. */
     public String brokerFilter() {
-        return brokerTopic(topicFilter.value());
-    }
-
-    /** The topic under which the broker delivers what was published on this one. */
-    public String brokerTopic(String topic) {
-        return isPlain() ? topic : HiddenTopics.hide(client, share, id, topic);
+        return name().map(name -> HiddenTopics.hide(client, share, name, topicFilter.value()))
+                .orElse(topicFilter.value());
     }
 
     /** What this edge asks of the resolver so that the subscription is served. */
     public Interest interest(EdgeId edge) {
-        return new Interest(neighborhood, topicFilter, share, edge);
+        return new Interest(neighborhood(), topicFilter, share, edge);
     }
 }

@@ -1,12 +1,13 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.subscription.Interests.Position;
-import io.hereabouts.bridge.subscription.Subscribing.State;
+import io.hereabouts.bridge.subscription.PendingSubscription.State;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -29,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Subscriptions {
 
-    /** MQTT's "quota exceeded": now is not the time, try again. */
-    public static final int QUOTA_EXCEEDED = 0x97;
-
     /** What is to be done in Kafka. Each kind must arrive in order and is repeated by the receiver until it did. */
     public interface Effects {
         void requestInterest(Interest interest, String descriptor, long requestId);
@@ -46,11 +44,14 @@ public final class Subscriptions {
 
     private final EdgeId edge;
     private final Effects effects;
-    private final AppliedPositions applied;
+
+    /** Visible to tests. */
+    final AppliedPositions applied = new AppliedPositions();
+
     private final Interests interests;
     private final SubscriptionTable table = new SubscriptionTable();
     private final RecentGroups groups = new RecentGroups();
-    private final Map<Subscribing, Interests.Waiter> pending = new LinkedHashMap<>();
+    private final Map<PendingSubscription, Interests.Waiter> pending = new LinkedHashMap<>();
     private final Set<Interest> held = new LinkedHashSet<>();
 
     /**
@@ -59,15 +60,11 @@ public final class Subscriptions {
      * @param firstRequestId request ids grow from here; must not repeat those of an earlier run of this edge
      */
     public Subscriptions(
-            EdgeId edge,
-            Effects effects,
-            AppliedPositions applied,
-            List<Integer> generations,
-            long retryMillis,
-            long firstRequestId) {
+            EdgeId edge, Effects effects, List<Integer> generations, long retryMillis, long firstRequestId) {
+
         this.edge = edge;
         this.effects = effects;
-        this.applied = applied;
+
         this.interests = new Interests(
                 new Interests.Requests() {
                     @Override
@@ -91,9 +88,10 @@ public final class Subscriptions {
      *
      * @param timeoutMillis after which it is refused
      */
-    public Subscribing begin(Subscription wanted, long now, long timeoutMillis, Subscribing.Outcome outcome) {
-        Subscribing subscribing =
-                new Subscribing(wanted, wanted.interest(edge), now + timeoutMillis, timeoutMillis, outcome);
+    public PendingSubscription begin(
+            Subscription wanted, long now, long timeoutMillis, PendingSubscription.Outcome outcome) {
+        PendingSubscription subscribing =
+                new PendingSubscription(wanted, wanted.interest(edge), now + timeoutMillis, timeoutMillis, outcome);
         Interests.Waiter waiter = new Interests.Waiter() {
             @Override
             public void active() {
@@ -101,15 +99,18 @@ public final class Subscriptions {
             }
 
             @Override
-            public void refused(int reasonCode, String reason) {
+            public void refused(ReasonCode reasonCode, String reason) {
                 refuse(subscribing, reasonCode, reason);
             }
         };
         boolean ambiguous = isAmbiguous(wanted);
         pending.put(subscribing, waiter);
-        interests.acquire(subscribing.interest, wanted.descriptor(), now, waiter);
+        interests.acquire(subscribing.interest, wanted.constraint().canonicalText(), now, waiter);
         if (ambiguous) {
-            refuse(subscribing, QUOTA_EXCEEDED, "deliveries could not be told from those for another subscription");
+            refuse(
+                    subscribing,
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "deliveries could not be told from those for another subscription");
         } else {
             note(wanted);
         }
@@ -121,7 +122,7 @@ public final class Subscriptions {
      *
      * @return false if it was taken back meanwhile
      */
-    public boolean commit(Subscribing subscribing) {
+    public boolean commit(PendingSubscription subscribing) {
         if (subscribing.state != State.READY) {
             return false;
         }
@@ -138,9 +139,9 @@ public final class Subscriptions {
      * Takes everything back that {@link #begin} did, unless the subscription was refused or committed. If the outcome
      * is still open, it is refused.
      */
-    public void abort(Subscribing subscribing, String reason) {
+    public void abort(PendingSubscription subscribing, String reason) {
         if (subscribing.state != State.DONE) {
-            refuse(subscribing, QUOTA_EXCEEDED, reason);
+            refuse(subscribing, ReasonCode.QUOTA_EXCEEDED, reason);
         }
     }
 
@@ -160,7 +161,7 @@ public final class Subscriptions {
      */
     public void restore(Subscription subscription, long now) {
         note(subscription);
-        interests.acquire(subscription.interest(edge), subscription.descriptor(), now, null);
+        interests.acquire(subscription.interest(edge), subscription.constraint().canonicalText(), now, null);
         table.put(subscription);
     }
 
@@ -212,7 +213,7 @@ public final class Subscriptions {
 
     /** The client's connection is gone: what was pending is taken back. */
     public void abortAllOf(String client) {
-        for (Subscribing subscribing : List.copyOf(pending.keySet())) {
+        for (PendingSubscription subscribing : List.copyOf(pending.keySet())) {
             if (subscribing.client().equals(client)) {
                 abort(subscribing, "the client is gone");
             }
@@ -235,7 +236,8 @@ public final class Subscriptions {
     }
 
     /** The resolver of a generation has answered; positions as (partition, offset). */
-    public void resolved(long requestId, int generation, int reasonCode, String reason, Map<Integer, Long> positions) {
+    public void resolved(
+            long requestId, int generation, ReasonCode reasonCode, String reason, Map<Integer, Long> positions) {
         interests.resolved(
                 requestId,
                 generation,
@@ -254,14 +256,14 @@ public final class Subscriptions {
     /** Repeats requests and refuses what took too long. */
     public void tick(long now) {
         interests.tick(now);
-        for (Subscribing subscribing : List.copyOf(pending.keySet())) {
+        for (PendingSubscription subscribing : List.copyOf(pending.keySet())) {
             if (subscribing.state != State.READY && now >= subscribing.deadline) {
                 String waiting = subscribing.state == State.STORING_ROW
                         ? "Kafka has not acknowledged the subscription"
                         : interests.waitingFor(subscribing.interest);
                 refuse(
                         subscribing,
-                        QUOTA_EXCEEDED,
+                        ReasonCode.QUOTA_EXCEEDED,
                         "neighborhood not active after " + subscribing.timeout + " ms: " + waiting);
             }
         }
@@ -274,6 +276,10 @@ public final class Subscriptions {
         return clients;
     }
 
+    public EdgeId edge() {
+        return edge;
+    }
+
     /** What is being served. */
     public SubscriptionTable table() {
         return table;
@@ -283,8 +289,9 @@ public final class Subscriptions {
     public boolean isWanted(String client, String brokerFilter) {
         return Stream.concat(
                         table.ofClient(client).stream(),
-                        pending.keySet().stream().map(Subscribing::wanted).filter(wanted -> wanted.client()
-                                .equals(client)))
+                        pending.keySet().stream()
+                                .map(PendingSubscription::wanted)
+                                .filter(wanted -> wanted.client().equals(client)))
                 .anyMatch(s -> s.brokerFilter().equals(brokerFilter));
     }
 
@@ -294,9 +301,19 @@ public final class Subscriptions {
         }
     }
 
-    /** The groups that deliveries may be for. */
-    public RecentGroups groups() {
-        return groups;
+    /** Deliveries may come for this group, although it has no member here. */
+    public void expect(Group group) {
+        groups.note(group);
+    }
+
+    /** Whether deliveries may be for any group. */
+    public boolean hasGroups() {
+        return !groups.isEmpty();
+    }
+
+    /** The group with this handle, if deliveries may come for one. */
+    public @Nullable Group group(long handle) {
+        return groups.get(handle);
     }
 
     /** Removes the shared subscriptions of all clients; to be called when the edge is about to end. */
@@ -335,12 +352,14 @@ public final class Subscriptions {
         return interests.waitingFor(subscription.interest(edge));
     }
 
-    /**
-     * How far routers have applied the filters. Deliveries are checked against it, too, to drop those of replaced
-     * routers.
-     */
-    public AppliedPositions applied() {
-        return applied;
+    /** Whether a record is from the current owner of its partition; one from a fenced router must be dropped. */
+    public boolean accept(int generation, int partition, long owner) {
+        return applied.accept(generation, partition, owner);
+    }
+
+    /** A router has applied the filters up to the offset; {@link #appliedMoved} has to follow. False if it is fenced. */
+    public boolean applied(int generation, int partition, long owner, long offset) {
+        return applied.applied(generation, partition, owner, offset);
     }
 
     private boolean isAmbiguous(Subscription wanted) {
@@ -354,7 +373,7 @@ public final class Subscriptions {
                         .anyMatch(other -> !other.wanted.isShared() && other.wanted.handle() == handle);
     }
 
-    private void storeRow(Subscribing subscribing) {
+    private void storeRow(PendingSubscription subscribing) {
         if (subscribing.state != State.REQUESTED) {
             return;
         }
@@ -367,7 +386,7 @@ public final class Subscriptions {
         });
     }
 
-    private void refuse(Subscribing subscribing, int reasonCode, String reason) {
+    private void refuse(PendingSubscription subscribing, ReasonCode reasonCode, String reason) {
         State state = subscribing.state;
         Interests.Waiter waiter = finish(subscribing);
         if (state == State.STORING_ROW || state == State.READY) {
@@ -385,7 +404,7 @@ public final class Subscriptions {
         }
     }
 
-    private Interests.Waiter finish(Subscribing subscribing) {
+    private Interests.Waiter finish(PendingSubscription subscribing) {
         subscribing.state = State.DONE;
         Interests.Waiter waiter = pending.remove(subscribing);
         if (waiter == null) {

@@ -1,4 +1,4 @@
-/** The subscriptions of an edge's clients, and how they become active. Pure. */
+/** The subscriptions of an edge's clients, their constraints, and how they become active. */
 @NullMarked
 package io.hereabouts.bridge.subscription;
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * connection begins a new session. HiveMQ may report the end of the old connection before or after the start of the new
  * one. Time is an argument, milliseconds since any point. Owned by the edge's thread.
  */
-public final class Wills {
+final class Wills {
 
     /** What is to be done with a will; called on the caller's thread. */
     public interface Output {

@@ -1,4 +1,4 @@
-/** Wills about entities: when they are published, and when not. */
+/** Wills about entities and on bridged topics. */
 @NullMarked
 package io.hereabouts.bridge.will;
 

@@ -2,11 +2,13 @@ package io.hereabouts.bridge.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -26,21 +28,21 @@ class ClientDeliveriesTest {
     private static final long ANY_SIZE = 268_435_460L;
 
     private final List<Long> sent = new ArrayList<>();
-    private final List<Outgoing> given = new ArrayList<>();
+    private final List<OutboundPublish> given = new ArrayList<>();
     private final List<Long> handedOver = new ArrayList<>();
-    private final List<Outgoing> leftMessages = new ArrayList<>();
+    private final List<OutboundPublish> leftMessages = new ArrayList<>();
     private final List<String> left = new ArrayList<>();
     private final List<String> overflowed = new ArrayList<>();
     private final Map<String, Integer> counted = new HashMap<>();
     private final ClientDeliveries.Output output = new SilentOutput() {
         @Override
-        public void send(Outgoing message, long token) {
+        public void send(OutboundPublish message, long token) {
             sent.add(token);
             given.add(message);
         }
 
         @Override
-        public void handedOver(Outgoing message, long now) {
+        public void handedOver(OutboundPublish message, long now) {
             handedOver.add(now);
         }
 
@@ -55,21 +57,21 @@ class ClientDeliveriesTest {
         }
 
         @Override
-        public void left(Outgoing message, String reason, long now) {
-            left.add(reason + " " + message.copy().qos());
+        public void left(OutboundPublish message, DropReason reason, long now) {
+            left.add(reason.tag() + " " + message.copy().qos());
             leftMessages.add(message);
         }
 
         @Override
-        public void dropped(Outgoing message, String reason) {
-            counted.merge(reason + " " + message.copy().qos(), 1, Integer::sum);
+        public void dropped(OutboundPublish message, DropReason reason) {
+            counted.merge(reason.tag() + " " + message.copy().qos(), 1, Integer::sum);
         }
     };
-    private final Staging staging = new Staging(MAX_BYTES);
+    private final BackpressureBudget staging = new BackpressureBudget(MAX_BYTES);
     private final ClientDeliveries deliveries = new ClientDeliveries(
             output,
             new DeliveryBounds(WINDOW, MAX_BYTES, false, Optional.empty(), UserPropertyNames.DEFAULT),
-            new Staging(2 * MAX_BYTES),
+            new BackpressureBudget(2 * MAX_BYTES),
             0);
 
     private ClientDeliveries keeping(int queue, int handing, long firstToken) {
@@ -89,30 +91,33 @@ class ClientDeliveriesTest {
         return keeping(2 * WINDOW, 100, 0);
     }
 
-    private static Outgoing message(int qos, long expiresAt) {
+    private static OutboundPublish message(int qos, long expiresAt) {
         return message(qos, expiresAt, 0);
     }
 
-    private static Outgoing message(int qos, long expiresAt, long offset) {
+    private static OutboundPublish message(int qos, long expiresAt, long offset) {
         Subscription via =
                 Subscription.plain("c", TopicFilter.parse("a"), new Subscription.Options(1, false, false, 0, null));
         Publication publication = new Publication(
                 "a", "id", "p", "e", qos, false, 0L, null, null, null, null, null, List.of(), ByteBuffer.allocate(10));
-        return new Outgoing(
-                new Copy("c", qos, List.of(), List.of(), via), "e", publication, expiresAt, 100, false, 0, offset);
+        return new OutboundPublish(
+                new Recipient("c", qos, List.of(), List.of(), via),
+                "e",
+                publication,
+                expiresAt,
+                100,
+                new OutboundPublish.Origin(false, 0, offset));
     }
 
-    private static Outgoing shared(int qos) {
+    private static OutboundPublish shared(int qos) {
         Subscription via = new Subscription(
                 "c",
                 TopicFilter.parse("a"),
                 new ShareName("g"),
-                "n",
-                NeighborhoodId.ofCanonical("n"),
-                "",
+                new Constraint.Neighborhood("n", NeighborhoodId.ofCanonical("n"), ""),
                 new Subscription.Options(2, false, false, 0, null));
-        Outgoing message = message(qos, Long.MAX_VALUE);
-        return message.to(new Copy("c", qos, List.of(), List.of(), via));
+        OutboundPublish message = message(qos, Long.MAX_VALUE);
+        return message.to(new Recipient("c", qos, List.of(), List.of(), via));
     }
 
     @Test
@@ -211,7 +216,7 @@ class ClientDeliveriesTest {
         return new ClientDeliveries(
                 output,
                 new DeliveryBounds(WINDOW, MAX_BYTES, true, kept, UserPropertyNames.DEFAULT),
-                new Staging(2 * MAX_BYTES),
+                new BackpressureBudget(2 * MAX_BYTES),
                 0);
     }
 
@@ -228,7 +233,7 @@ class ClientDeliveriesTest {
             oldest.acknowledged("c", token, 0);
         }
         assertThat(given)
-                .extracting(Outgoing::offset)
+                .extracting(message -> message.origin().offset())
                 .as("what the broker has, and the last ones")
                 .containsExactly(0L, 1L, 2L, 10L, 11L, 12L, 13L, 14L, 15L, 16L, 17L, 18L, 19L);
     }
@@ -265,7 +270,9 @@ class ClientDeliveriesTest {
         }
         oldest.offer(message(1, Long.MAX_VALUE, 13), 0);
         assertThat(counted).isEqualTo(Map.of("client_queue_full 1", 4));
-        assertThat(given).extracting(Outgoing::offset).containsExactly(0L, 1L, 2L, 3L, 7L, 8L, 9L, 10L, 11L, 12L);
+        assertThat(given)
+                .extracting(message -> message.origin().offset())
+                .containsExactly(0L, 1L, 2L, 3L, 7L, 8L, 9L, 10L, 11L, 12L);
     }
 
     @Test
@@ -369,7 +376,7 @@ class ClientDeliveriesTest {
         deliveries.tick(64_999);
         assertThat(sent).containsExactly(1L, 2L, 3L);
         deliveries.tick(65_000);
-        assertThat(given).last().extracting(Outgoing::expiresAt).isEqualTo(Long.MAX_VALUE);
+        assertThat(given).last().extracting(OutboundPublish::expiresAt).isEqualTo(Long.MAX_VALUE);
         assertThat(counted).isEqualTo(Map.of("expired 1", 6));
     }
 
@@ -472,7 +479,7 @@ class ClientDeliveriesTest {
         kept.taken("c", 5, 0);
         kept.taken("c", 6, 0);
         assertThat(kept.behind()).isEmpty();
-        kept.offer(message(1, Long.MAX_VALUE, Outgoing.NOT_READ), 0);
+        kept.offer(message(1, Long.MAX_VALUE, OutboundPublish.NOT_READ), 0);
         assertThat(sent).hasSize(7);
         assertThat(kept.behind()).as("what is not in Kafka holds nothing up").isEmpty();
         kept.sessionEnded("c", 0);
@@ -497,10 +504,10 @@ class ClientDeliveriesTest {
         assertThat(room).isDone();
     }
 
-    private static Outgoing to(String client) {
-        Outgoing message = message(1, Long.MAX_VALUE);
+    private static OutboundPublish to(String client) {
+        OutboundPublish message = message(1, Long.MAX_VALUE);
         return message.to(
-                new Copy(client, 1, List.of(), List.of(), message.copy().via()));
+                new Recipient(client, 1, List.of(), List.of(), message.copy().via()));
     }
 
     @Test

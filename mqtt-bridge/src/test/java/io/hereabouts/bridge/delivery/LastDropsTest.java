@@ -2,7 +2,8 @@ package io.hereabouts.bridge.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.delivery.LastDrops.Drop;
+import io.hereabouts.bridge.delivery.Deliveries.Drop;
+import io.hereabouts.schemas.mqtt.DropReason;
 import org.junit.jupiter.api.Test;
 
 class LastDropsTest {
@@ -11,12 +12,12 @@ class LastDropsTest {
 
     @Test
     void shouldKeepTheLastOfEachClient() {
-        drops.dropped("a", new Drop("expired", 1, 10));
-        drops.dropped("b", new Drop("offline", 0, 11));
-        drops.dropped("a", new Drop("client_queue_full", 2, 12));
+        drops.dropped("a", new Drop(DropReason.EXPIRED, 1, 10));
+        drops.dropped("b", new Drop(DropReason.OFFLINE, 0, 11));
+        drops.dropped("a", new Drop(DropReason.CLIENT_QUEUE_FULL, 2, 12));
 
-        assertThat(drops.of("a")).contains(new Drop("client_queue_full", 2, 12));
-        assertThat(drops.of("b")).contains(new Drop("offline", 0, 11));
+        assertThat(drops.of("a")).contains(new Drop(DropReason.CLIENT_QUEUE_FULL, 2, 12));
+        assertThat(drops.of("b")).contains(new Drop(DropReason.OFFLINE, 0, 11));
         assertThat(drops.of("c")).isEmpty();
     }
 }

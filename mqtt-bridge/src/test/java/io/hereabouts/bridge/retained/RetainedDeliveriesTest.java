@@ -4,21 +4,19 @@ import static io.hereabouts.bridge.retained.RetainedRecord.at;
 import static io.hereabouts.bridge.retained.RetainedRecord.kept;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.delivery.ClientDeliveries;
-import io.hereabouts.bridge.delivery.Copy;
-import io.hereabouts.bridge.delivery.DeliveryBounds;
-import io.hereabouts.bridge.delivery.Outgoing;
+import io.hereabouts.bridge.delivery.BackpressureBudget;
+import io.hereabouts.bridge.delivery.OutboundPublish;
+import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.SilentOutput;
-import io.hereabouts.bridge.delivery.Staging;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,24 +28,24 @@ class RetainedDeliveriesTest {
 
     private final SubscriptionTable subscriptions = new SubscriptionTable();
     private final RetainedTable table = new RetainedTable(1_000_000);
-    private final List<Wanted> asked = new ArrayList<>();
-    private final List<Outgoing> sent = new ArrayList<>();
+    private final List<RetainedRequest> asked = new ArrayList<>();
+    private final List<OutboundPublish> sent = new ArrayList<>();
     private final RetainedDeliveries deliveries = new RetainedDeliveries(
             subscriptions,
             table,
-            new ClientDeliveries(
+            SilentOutput.queues(
                     new SilentOutput() {
                         @Override
-                        public void send(Outgoing message, long token) {
+                        public void send(OutboundPublish message, long token) {
                             sent.add(message);
                         }
                     },
-                    new DeliveryBounds(1_000, 1_000_000, false, Optional.empty(), UserPropertyNames.DEFAULT),
-                    new Staging(0),
-                    0),
+                    1_000,
+                    1_000_000,
+                    new BackpressureBudget(0)),
             new RetainedDeliveries.Requests() {
                 @Override
-                public void subscribed(Wanted wanted) {
+                public void subscribed(RetainedRequest wanted) {
                     asked.add(wanted);
                 }
 
@@ -65,9 +63,8 @@ class RetainedDeliveriesTest {
         return new Subscription(
                 client,
                 TopicFilter.parse("a"),
-                "n",
-                neighborhood,
-                "{}",
+                ShareName.NONE,
+                new Constraint.Neighborhood("n", neighborhood, "{}"),
                 new Subscription.Options(qos, false, false, handling, 7));
     }
 
@@ -78,7 +75,7 @@ class RetainedDeliveriesTest {
     }
 
     private void handOut(Retained what, Set<Subscription> to, Map<NeighborhoodId, Long> neighborhoods) {
-        deliveries.handOut(List.of(new HandOut(what, to, neighborhoods)), 0);
+        deliveries.handOut(List.of(new RetainedCandidate(what, to, neighborhoods)), 0);
     }
 
     private void live(long offset, NeighborhoodId... neighborhoods) {
@@ -115,8 +112,8 @@ class RetainedDeliveriesTest {
         subscribe(subscription("t", HERE, 1, 1));
         subscribe(subscription("t", THERE, 1, 1));
         subscribe(subscription("u", HERE, 1, 2));
-        assertThat(asked.stream().map(Wanted::retained)).containsExactly(true, true, true, false, true, false);
-        assertThat(asked.stream().map(Wanted::since)).isSorted().doesNotHaveDuplicates();
+        assertThat(asked.stream().map(RetainedRequest::retained)).containsExactly(true, true, true, false, true, false);
+        assertThat(asked.stream().map(RetainedRequest::since)).isSorted().doesNotHaveDuplicates();
     }
 
     @Test
@@ -181,9 +178,8 @@ class RetainedDeliveriesTest {
         Subscription own = new Subscription(
                 "publisher",
                 TopicFilter.parse("a"),
-                "n",
-                HERE,
-                "{}",
+                ShareName.NONE,
+                new Constraint.Neighborhood("n", HERE, "{}"),
                 new Subscription.Options(1, true, false, 0, null));
         subscribe(own);
         handOut(retained, Set.of(s, gone, own), Map.of());
@@ -195,15 +191,13 @@ class RetainedDeliveriesTest {
         for (boolean asPublished : List.of(true, false)) {
             Subscription via = Subscription.plain(
                     "c", TopicFilter.parse("a"), new Subscription.Options(1, false, asPublished, 0, null));
-            Outgoing message = new Outgoing(
-                    new Copy("c", 1, List.of(), List.of(), via),
+            OutboundPublish message = new OutboundPublish(
+                    new Recipient("c", 1, List.of(), List.of(), via),
                     "e",
                     RetainedRecord.publication("a", "x", null),
                     0,
                     0,
-                    false,
-                    0,
-                    0);
+                    new OutboundPublish.Origin(false, 0, 0));
             assertThat(message.retain()).isEqualTo(asPublished);
         }
     }

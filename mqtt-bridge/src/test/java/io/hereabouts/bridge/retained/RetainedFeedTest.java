@@ -4,8 +4,11 @@ import static io.hereabouts.bridge.retained.RetainedRecord.at;
 import static io.hereabouts.bridge.retained.RetainedRecord.kept;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.neighborhood.Membership;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +27,7 @@ class RetainedFeedTest {
     private final Map<NeighborhoodId, Set<String>> members = new HashMap<>(Map.of(HERE, Set.of("in")));
     private final RetainedFeed feed = new RetainedFeed(
             table,
-            new Members() {
+            new Membership() {
                 @Override
                 public boolean contains(NeighborhoodId neighborhood, String entity) {
                     return of(neighborhood).contains(entity);
@@ -47,7 +50,12 @@ class RetainedFeedTest {
     }
 
     private static Subscription subscription(String client, String filter) {
-        return new Subscription(client, TopicFilter.parse(filter), "here", HERE, "{}", options());
+        return new Subscription(
+                client,
+                TopicFilter.parse(filter),
+                ShareName.NONE,
+                new Constraint.Neighborhood("here", HERE, "{}"),
+                options());
     }
 
     private void retain(Retained retained) {
@@ -56,7 +64,7 @@ class RetainedFeedTest {
     }
 
     private void subscribed(Subscription subscription, long since) {
-        feed.subscribed(new Wanted(subscription, since, true), 0);
+        feed.subscribed(new RetainedRequest(subscription, since, true), 0);
         feed.serve(since, 0);
     }
 
@@ -135,10 +143,10 @@ class RetainedFeedTest {
         retain(kept("a/1", "new", 1));
         subscribed(S, 7);
         due(9);
-        feed.subscribed(new Wanted(S, 8, true), 0);
+        feed.subscribed(new RetainedRequest(S, 8, true), 0);
         members.put(HERE, Set.of("in", "new"));
         feed.entered(HERE, Set.of("new", "other"), 0);
-        List<HandOut> due = feed.due(r -> true, 0);
+        List<RetainedCandidate> due = feed.due(r -> true, 0);
         assertThat(due).singleElement().satisfies(h -> {
             assertThat(h.subscriptions()).isEmpty();
             assertThat(h.neighborhoods()).as("those after it see it there").containsExactly(Map.entry(HERE, 7L));
@@ -151,8 +159,8 @@ class RetainedFeedTest {
 
     @Test
     void shouldWaitWithNewSubscriptionsUntilSomethingIsRetained() {
-        feed.subscribed(new Wanted(S, 1, true), 0);
-        feed.subscribed(new Wanted(PLAIN, 2, false), 0);
+        feed.subscribed(new RetainedRequest(S, 1, true), 0);
+        feed.subscribed(new RetainedRequest(PLAIN, 2, false), 0);
         assertThat(feed.hasFresh()).isFalse();
         retain(kept("a/1", "in", 1));
         assertThat(feed.hasFresh()).isTrue();
@@ -164,7 +172,7 @@ class RetainedFeedTest {
 
     @Test
     void shouldForgetSubscriptionsThatThereWasNothingFor() {
-        feed.subscribed(new Wanted(S, 1, true), 0);
+        feed.subscribed(new RetainedRequest(S, 1, true), 0);
         feed.tick(GRACE);
         retain(kept("a/1", "in", 1));
         assertThat(feed.hasFresh()).isFalse();

@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Retained publications as tests need them. */
-final class RetainedRecord {
+public final class RetainedRecord {
 
     private RetainedRecord() {}
 
-    static Publication publication(String topic, String payload, @Nullable Long expirySeconds) {
+    public static Publication publication(String topic, String payload, @Nullable Long expirySeconds) {
         return new Publication(
                 topic,
                 "id-" + payload,
@@ -33,15 +33,15 @@ final class RetainedRecord {
                 ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8)));
     }
 
-    static SourcePosition at(long offset) {
+    public static SourcePosition at(long offset) {
         return new SourcePosition(1, offset);
     }
 
-    static Retained kept(String topic, String entity, long offset) {
+    public static Retained kept(String topic, String entity, long offset) {
         return kept(topic, entity, offset, null);
     }
 
-    static Retained kept(String topic, String entity, long offset, @Nullable Long expirySeconds) {
+    public static Retained kept(String topic, String entity, long offset, @Nullable Long expirySeconds) {
         try {
             return Retained.of(
                     new RetainedKey(topic, entity),

@@ -56,7 +56,7 @@ class RetainedTableTest {
 
     @Test
     void shouldHaveRoomForWhatReplacesAnotherAndNotForMore() {
-        RetainedTable small = new RetainedTable(RetainedTable.bytes(KEY, 1_000));
+        RetainedTable small = new RetainedTable(Retained.bytes(KEY, 1_000));
         assertThat(small.hasRoom(KEY, 1_000)).isTrue();
         assertThat(small.hasRoom(KEY, 1_001)).isFalse();
         small.reserve(1);
@@ -105,7 +105,7 @@ class RetainedTableTest {
                 if (retained != null) {
                     assertThat(retained.position()).isEqualTo(at(each.getValue()));
                     assertThat(shuffled.about(each.getKey().entity())).contains(retained);
-                    bytes += RetainedTable.bytes(retained.key(), retained.framed().length);
+                    bytes += Retained.bytes(retained.key(), retained.framed().length);
                 }
             }
             assertThat(shuffled.bytes()).isEqualTo(bytes);

@@ -23,13 +23,14 @@ final class EffectsLog implements Subscriptions.Effects {
 
     @Override
     public void storeRow(Subscription subscription, Runnable stored) {
-        log.add("row " + subscription.client() + " " + subscription.id() + " " + name(subscription.neighborhood()));
+        log.add("row " + subscription.client() + " " + subscription.name().orElse("") + " "
+                + name(subscription.neighborhood()));
         rowsUnderway.add(stored);
     }
 
     @Override
     public void dropRow(Subscription.Key key) {
-        log.add("no row " + key.client() + " " + key.id());
+        log.add("no row " + key.client() + " " + key.name().orElse(""));
     }
 
     /** All rows on their way are stored. */

@@ -14,9 +14,8 @@ final class SampleSubscriptions {
         return new Subscription(
                 client,
                 TopicFilter.parse(filter),
-                id,
-                NeighborhoodId.of(neighborhood.repeat(32)),
-                "{}",
+                ShareName.NONE,
+                new Constraint.Neighborhood(id, NeighborhoodId.of(neighborhood.repeat(32)), "{}"),
                 new Subscription.Options(1, false, false, 0, null));
     }
 
@@ -27,13 +26,6 @@ final class SampleSubscriptions {
 
     static Subscription shared(String client, String share, String id) {
         Subscription own = wanted(client, "a/#", id, "a");
-        return new Subscription(
-                client,
-                own.topicFilter(),
-                new ShareName(share),
-                id,
-                own.neighborhood(),
-                own.descriptor(),
-                own.options());
+        return new Subscription(client, own.topicFilter(), new ShareName(share), own.constraint(), own.options());
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,8 +52,8 @@ class SubscriptionsSimulationTest {
             @Override
             public void dropRow(Subscription.Key key) {}
         };
-        Subscriptions all = new Subscriptions(EdgeId.of("e"), effects, new AppliedPositions(), List.of(1), RETRY, 0);
-        List<Subscribing> underway = new ArrayList<>();
+        Subscriptions all = new Subscriptions(EdgeId.of("e"), effects, List.of(1), RETRY, 0);
+        List<PendingSubscription> underway = new ArrayList<>();
         long now = 0;
         for (int step = 0; step < 2_000; step++) {
             now += random.nextInt(500);
@@ -67,19 +68,19 @@ class SubscriptionsSimulationTest {
                                     "abc".substring(random.nextInt(3)).substring(0, 1)),
                             now,
                             TIMEOUT,
-                            new Subscribing.Outcome() {
+                            new PendingSubscription.Outcome() {
                                 @Override
                                 public void ready() {}
 
                                 @Override
-                                public void refused(int reasonCode, String reason) {}
+                                public void refused(ReasonCode reasonCode, String reason) {}
                             }));
                 case 2 -> {
                     if (!ids.isEmpty()) {
                         all.resolved(
                                 ids.get(random.nextInt(ids.size()))[0],
                                 1,
-                                random.nextInt(5) == 0 ? 0x97 : 0,
+                                random.nextInt(5) == 0 ? ReasonCode.QUOTA_EXCEEDED : ReasonCode.SUCCESS,
                                 "",
                                 Map.of());
                     }

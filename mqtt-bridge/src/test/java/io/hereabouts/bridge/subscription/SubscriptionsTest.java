@@ -6,6 +6,7 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -17,27 +18,25 @@ class SubscriptionsTest {
 
     private final EffectsLog effects = new EffectsLog();
     private final List<String> log = effects.log;
-    private final AppliedPositions applied = new AppliedPositions();
-    private final Subscriptions subscriptions =
-            new Subscriptions(EdgeId.of("e"), effects, applied, List.of(1), RETRY, 0);
+    private final Subscriptions subscriptions = new Subscriptions(EdgeId.of("e"), effects, List.of(1), RETRY, 0);
 
-    private Subscribing begin(Subscription wanted, long now) {
-        return subscriptions.begin(wanted, now, TIMEOUT, new Subscribing.Outcome() {
+    private PendingSubscription begin(Subscription wanted, long now) {
+        return subscriptions.begin(wanted, now, TIMEOUT, new PendingSubscription.Outcome() {
             @Override
             public void ready() {
                 log.add("ready " + wanted.client());
             }
 
             @Override
-            public void refused(int reasonCode, String reason) {
-                log.add("refused " + wanted.client() + " " + Integer.toHexString(reasonCode) + " " + reason);
+            public void refused(ReasonCode reasonCode, String reason) {
+                log.add("refused " + wanted.client() + " " + Integer.toHexString(reasonCode.code()) + " " + reason);
             }
         });
     }
 
-    private Subscribing activate(Subscription wanted, long requestId) {
-        Subscribing subscribing = begin(wanted, 0);
-        subscriptions.resolved(requestId, 1, 0, "", Map.of());
+    private PendingSubscription activate(Subscription wanted, long requestId) {
+        PendingSubscription subscribing = begin(wanted, 0);
+        subscriptions.resolved(requestId, 1, ReasonCode.SUCCESS, "", Map.of());
         effects.rowsStored();
         subscriptions.commit(subscribing);
         log.clear();
@@ -46,14 +45,14 @@ class SubscriptionsTest {
 
     @Test
     void shouldBecomeReadyOnlyWhenEveryPartitionHasAppliedAndTheRowIsStored() {
-        Subscribing subscribing = begin(wanted("c", "a/#", "id", "a"), 0);
-        subscriptions.resolved(1, 1, 0, "", Map.of(0, 10L, 2, 20L));
-        applied.applied(1, 0, 1, 10);
+        PendingSubscription subscribing = begin(wanted("c", "a/#", "id", "a"), 0);
+        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L, 2, 20L));
+        subscriptions.applied(1, 0, 1, 10);
         subscriptions.appliedMoved();
-        applied.applied(1, 2, 1, 19);
+        subscriptions.applied(1, 2, 1, 19);
         subscriptions.appliedMoved();
         assertThat(log).containsExactly("request 1 a a/#");
-        applied.applied(1, 2, 1, 20);
+        subscriptions.applied(1, 2, 1, 20);
         subscriptions.appliedMoved();
         assertThat(log).containsExactly("request 1 a a/#", "row c id a");
         assertThat(subscriptions.table().size()).isZero();
@@ -73,7 +72,7 @@ class SubscriptionsTest {
                         .map(Subscription::brokerFilter)
                         .distinct())
                 .hasSize(3)
-                .allMatch(filter -> HiddenTopics.restore(filter).equals("a/#"));
+                .allMatch(filter -> HiddenTopics.isHidden(filter) && filter.endsWith("/a/#"));
         assertThat(HiddenTopics.hideSubscribed("c", "id", "$share/g/a/#"))
                 .isEqualTo(shared("c", "g", "id").brokerFilter());
         assertThat(HiddenTopics.hideSubscribed("d", "id", "$share/g/a/#"))
@@ -91,23 +90,23 @@ class SubscriptionsTest {
     @Test
     void shouldKnowTheGroupsThatItHadMembersOf() {
         Subscription member = shared("c", "g", "id");
-        assertThat(subscriptions.groups().get(member.handle())).isNull();
-        Subscribing subscribing = begin(member, 0);
-        assertThat(subscriptions.groups().get(member.handle()))
+        assertThat(subscriptions.group(member.handle())).isNull();
+        PendingSubscription subscribing = begin(member, 0);
+        assertThat(subscriptions.group(member.handle()))
                 .as("routers may choose this edge before the SUBACK")
                 .isEqualTo(member.group());
         subscriptions.abort(subscribing, "enough");
-        assertThat(subscriptions.groups().get(member.handle())).isEqualTo(member.group());
-        assertThat(subscriptions.groups().get(member.neighborhood().handle())).isNull();
+        assertThat(subscriptions.group(member.handle())).isEqualTo(member.group());
+        assertThat(subscriptions.group(member.neighborhood().handle())).isNull();
     }
 
     @Test
     void shouldNeedEveryGenerationThatThereIs() {
         subscriptions.generations(List.of(1, 2), 0);
         begin(wanted("c", "a", "id", "a"), 0);
-        subscriptions.resolved(1, 1, 0, "", Map.of(0, 10L));
-        applied.applied(1, 0, 1, 10);
-        subscriptions.resolved(1, 2, 0, "", Map.of(0, 7L));
+        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        subscriptions.applied(1, 0, 1, 10);
+        subscriptions.resolved(1, 2, ReasonCode.SUCCESS, "", Map.of(0, 7L));
         subscriptions.appliedMoved();
         assertThat(log).as("generation 2 has not applied it").containsExactly("request 1 a a");
 
@@ -116,9 +115,9 @@ class SubscriptionsTest {
 
         log.clear();
         begin(wanted("d", "a", "id", "a"), TIMEOUT);
-        applied.applied(2, 0, 1, 8);
-        subscriptions.resolved(2, 2, 0, "", Map.of(0, 8L));
-        subscriptions.resolved(2, 1, 0, "", Map.of(0, 10L));
+        subscriptions.applied(2, 0, 1, 8);
+        subscriptions.resolved(2, 2, ReasonCode.SUCCESS, "", Map.of(0, 8L));
+        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
         assertThat(log).containsExactly("request 2 a a", "row d id a");
     }
 
@@ -126,8 +125,8 @@ class SubscriptionsTest {
     void shouldAskForANextGenerationAndSayWhenAllIsActiveInIt() {
         activate(wanted("c", "a", "id", "a"), 1);
         subscriptions.addPlain(plain("p", "q"), 0);
-        subscriptions.resolved(2, 1, 0, "", Map.of(0, 10L));
-        applied.applied(1, 0, 1, 10);
+        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        subscriptions.applied(1, 0, 1, 10);
         subscriptions.appliedMoved();
         log.clear();
 
@@ -135,18 +134,18 @@ class SubscriptionsTest {
         int ofPlain = log.contains("request 3 a a") ? 4 : 3;
         assertThat(log).containsExactlyInAnyOrder("request " + (7 - ofPlain) + " a a", "request " + ofPlain + " * q");
         assertThat(subscriptions.areActiveIn(2)).isFalse();
-        subscriptions.resolved(7 - ofPlain, 2, 0, "", Map.of());
+        subscriptions.resolved(7 - ofPlain, 2, ReasonCode.SUCCESS, "", Map.of());
         begin(wanted("late", "a", "id", "b"), 0);
         assertThat(subscriptions.areActiveIn(2)).isFalse();
 
-        subscriptions.resolved(ofPlain, 2, 0, "", Map.of(1, 3L));
-        applied.applied(2, 1, 1, 3);
+        subscriptions.resolved(ofPlain, 2, ReasonCode.SUCCESS, "", Map.of(1, 3L));
+        subscriptions.applied(2, 1, 1, 3);
         subscriptions.appliedMoved();
         assertThat(subscriptions.areActiveIn(2))
                 .as("who waits is active in neither")
                 .isTrue();
 
-        subscriptions.resolved(5, 2, 0, "", Map.of());
+        subscriptions.resolved(5, 2, ReasonCode.SUCCESS, "", Map.of());
         assertThat(log).doesNotContain("row late id b");
         subscriptions.generations(List.of(2), 0);
         assertThat(log).as("the first generation is no more").contains("row late id b");
@@ -155,29 +154,29 @@ class SubscriptionsTest {
     @Test
     void shouldForgetAGenerationThatWasGivenUp() {
         subscriptions.generations(List.of(1, 2), 0);
-        applied.applied(2, 0, 50, 60);
+        subscriptions.applied(2, 0, 50, 60);
         subscriptions.generations(List.of(1), 0);
-        assertThat(applied.covers(2, 0, 60)).isFalse();
+        assertThat(subscriptions.applied.covers(2, 0, 60)).isFalse();
     }
 
     @Test
     void shouldTakeAppliedThatComesBeforeResolved() {
         begin(wanted("c", "a", "id", "a"), 0);
-        applied.applied(1, 0, 1, 10);
+        subscriptions.applied(1, 0, 1, 10);
         subscriptions.appliedMoved();
-        subscriptions.resolved(1, 1, 0, "", Map.of(0, 10L));
+        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
         assertThat(log).containsExactly("request 1 a a", "row c id a");
     }
 
     @Test
     void shouldNotBelieveADeposedOwner() {
         begin(wanted("c", "a", "id", "a"), 0);
-        subscriptions.resolved(1, 1, 0, "", Map.of(0, 30L));
-        assertThat(applied.applied(1, 0, 20, 25)).isTrue();
-        assertThat(applied.applied(1, 0, 19, 40)).isFalse();
+        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 30L));
+        assertThat(subscriptions.applied(1, 0, 20, 25)).isTrue();
+        assertThat(subscriptions.applied(1, 0, 19, 40)).isFalse();
         subscriptions.appliedMoved();
         assertThat(log).containsExactly("request 1 a a");
-        assertThat(applied.accept(1, 0, 31))
+        assertThat(subscriptions.accept(1, 0, 31))
                 .as("it has loaded all before its number")
                 .isTrue();
         subscriptions.appliedMoved();
@@ -187,7 +186,7 @@ class SubscriptionsTest {
     @Test
     void shouldAskNobodyForAnInterestThatIsActive() {
         activate(wanted("c", "a", "id", "a"), 1);
-        Subscribing second = begin(wanted("d", "a", "id", "a"), 0);
+        PendingSubscription second = begin(wanted("d", "a", "id", "a"), 0);
         assertThat(log).containsExactly("row d id a");
         effects.rowsStored();
         subscriptions.commit(second);
@@ -205,8 +204,8 @@ class SubscriptionsTest {
         assertThat(log).hasSize(1);
         subscriptions.tick(RETRY);
         assertThat(log).containsExactly("request 1 a a", "request 1 a a");
-        subscriptions.resolved(1, 1, 0, "", Map.of(0, 5L, 1, 5L));
-        applied.applied(1, 1, 0, 5);
+        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 5L, 1, 5L));
+        subscriptions.applied(1, 1, 0, 5);
         subscriptions.appliedMoved();
         subscriptions.tick(TIMEOUT);
         assertThat(log)
@@ -246,7 +245,7 @@ class SubscriptionsTest {
     @Test
     void shouldPassOnTheResolversRefusalAndLeaveNothing() {
         begin(wanted("c", "a", "id", "a"), 0);
-        subscriptions.resolved(1, 1, 0x83, "$.stages[0]: unknown entity", Map.of());
+        subscriptions.resolved(1, 1, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "$.stages[0]: unknown entity", Map.of());
         assertThat(log).containsExactly("request 1 a a", "withdraw a a", "refused c 83 $.stages[0]: unknown entity");
         assertThat(subscriptions.table().size()).isZero();
     }
@@ -255,8 +254,8 @@ class SubscriptionsTest {
     void shouldReleaseTheOldInterestOnlyAfterTheSwitch() {
         Subscription old = wanted("c", "a", "id", "a");
         activate(old, 1);
-        Subscribing replacing = begin(wanted("c", "a", "id", "b"), 0);
-        subscriptions.resolved(2, 1, 0, "", Map.of());
+        PendingSubscription replacing = begin(wanted("c", "a", "id", "b"), 0);
+        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
         effects.rowsStored();
         assertThat(log).containsExactly("request 2 b a", "row c id b", "ready c");
         assertThat(subscriptions.table().get(old.key())).isEqualTo(old);
@@ -269,8 +268,8 @@ class SubscriptionsTest {
     void shouldLeaveTheOldOneWholeWhenItsReplacementFails() {
         Subscription old = wanted("c", "a", "id", "a");
         activate(old, 1);
-        Subscribing replacing = begin(wanted("c", "a", "id", "b"), 0);
-        subscriptions.resolved(2, 1, 0, "", Map.of());
+        PendingSubscription replacing = begin(wanted("c", "a", "id", "b"), 0);
+        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
         effects.rowsStored();
         subscriptions.abort(replacing, "HiveMQ said no");
         assertThat(log).endsWith("row c id a", "withdraw b a");
@@ -282,16 +281,16 @@ class SubscriptionsTest {
     void shouldLeaveNothingWhenTheClientGoesInAnyState() {
         begin(wanted("c", "a", "1", "a"), 0);
         begin(wanted("c", "a", "2", "b"), 0);
-        subscriptions.resolved(2, 1, 0, "", Map.of());
+        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
         begin(wanted("c", "a", "3", "c"), 0);
-        subscriptions.resolved(3, 1, 0, "", Map.of());
+        subscriptions.resolved(3, 1, ReasonCode.SUCCESS, "", Map.of());
         effects.rowsStored();
         subscriptions.clientGone("c");
         assertThat(log).contains("withdraw a a", "no row c 2", "withdraw b a", "no row c 3", "withdraw c a");
         assertThat(subscriptions.interestCount()).isZero();
         assertThat(subscriptions.pendingClients()).isEmpty();
         effects.rowsStored();
-        subscriptions.resolved(1, 1, 0, "", Map.of());
+        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
         assertThat(subscriptions.table().size()).isZero();
     }
 
@@ -300,7 +299,7 @@ class SubscriptionsTest {
         subscriptions.addPlain(plain("c", "a/#"), 0);
         assertThat(subscriptions.table().size()).isEqualTo(1);
         subscriptions.tick(TIMEOUT * 10);
-        subscriptions.resolved(1, 1, 0x97, "later", Map.of());
+        subscriptions.resolved(1, 1, ReasonCode.QUOTA_EXCEEDED, "later", Map.of());
         subscriptions.tick(TIMEOUT * 20);
         assertThat(log).containsExactly("request 1 * a/#", "row c  *", "request 1 * a/#", "request 1 * a/#");
         subscriptions.addPlain(plain("c", "a/#"), 0);

@@ -1,0 +1,68 @@
+package io.hereabouts.bridge.cluster;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.GenerationsTopic;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicAdmin;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/** Checks the Kafka topics that an edge needs, and creates its own. No state. */
+final class KafkaTopics {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private KafkaTopics() {}
+
+    /** See {@link ClusterMember#checkTopics}. */
+    public static Generations check(EdgeConfig config) throws InterruptedException {
+        try {
+            Generations generations = GenerationsTopic.read(config.kafka(), config.topics(), TIMEOUT);
+            check(config.kafka(), config.topics().at(generations.current()));
+            return generations;
+        } catch (TimeoutException e) {
+            throw new IllegalStateException("Edge " + config.edge() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void check(KafkaConnection kafka, TopicCatalogue topics) throws InterruptedException {
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            List<String> problems = new ArrayList<>();
+            for (TopicSpec topic : topics.fixed()) {
+                Optional<Integer> partitions = admin.partitionsOf(topic.name());
+                if (partitions.isEmpty()) {
+                    problems.add(topic.name() + " is missing");
+                } else if (partitions.get() != topic.partitions()) {
+                    problems.add(topic.name() + " " + topics.wrongPartitions(topic, partitions.get()));
+                }
+            }
+            if (!problems.isEmpty()) {
+                throw new IllegalStateException("Kafka topics: " + String.join("; ", problems)
+                        + "; see 'hereabouts topics check', create with 'hereabouts topics init'");
+            }
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("Kafka topics cannot be checked: " + e.getCause(), e);
+        }
+    }
+
+    /**
+     * Creates and probes the edge's own Kafka topic. To be called by the process that has the edge's lease, before its
+     * first interest.
+     */
+    public static void create(KafkaConnection kafka, TopicCatalogue topics, EdgeId edge) throws InterruptedException {
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(List.of(topics.deliveriesOf(edge)));
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(
+                    "Kafka topic " + topics.deliveries(edge) + " cannot be created: " + e.getCause(), e);
+        }
+    }
+}

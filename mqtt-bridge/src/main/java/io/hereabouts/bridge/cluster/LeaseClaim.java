@@ -1,0 +1,126 @@
+package io.hereabouts.bridge.cluster;
+
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.kafka.EdgeEvent;
+import io.hereabouts.schemas.kafka.EdgeRegistry;
+import io.hereabouts.schemas.kafka.EdgesLog;
+import io.hereabouts.schemas.kafka.Keys;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the lease of an edge id for a process that starts. First it asks whoever has the lease: a process that lives
+ * renews it at once; one that does not answer within {@link #ANSWER} is taken for dead, and this one takes over. Of two
+ * that start at the same time, the first in the order of the Kafka topic {@code edges} gets the lease. While a resolver
+ * removes the edge because it seemed gone, this waits. No clocks are compared.
+ */
+final class LeaseClaim {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseClaim.class);
+
+    /** Within this time an edge that lives renews its lease when it is asked. */
+    static final Duration ANSWER = Duration.ofSeconds(2);
+
+    private static final Duration REMOVAL = Duration.ofSeconds(60);
+
+    private final EdgesLog log;
+    private final EdgeId edge;
+    private final Duration removalPatience;
+    private long own;
+    private EdgeRegistry.@Nullable Lease rival;
+    private EdgeRegistry.@Nullable Removal removal;
+
+    private LeaseClaim(EdgesLog log, EdgeId edge, Duration removalPatience) {
+        this.log = log;
+        this.edge = edge;
+        this.removalPatience = removalPatience;
+    }
+
+    /**
+     * Takes the lease.
+     *
+     * @param lease of the claiming process
+     * @return the run of the process that had it and did not answer; empty if nobody had it
+     * @throws IllegalStateException if another process has it, naming its host, or no resolver finishes a removal
+     */
+    public static String take(EdgesLog log, EdgeId edge, byte[] lease) throws InterruptedException {
+        return take(log, edge, lease, REMOVAL);
+    }
+
+    /** As above, with the time that a removal may take. */
+    static String take(EdgesLog log, EdgeId edge, byte[] lease, Duration removalPatience) throws InterruptedException {
+        return new LeaseClaim(log, edge, removalPatience).take(lease);
+    }
+
+    private String take(byte[] lease) throws InterruptedException {
+        log.readToEnd();
+        while (true) {
+            awaitRemoval();
+            refuseIfAlive();
+            EdgeRegistry.Lease before = log.registry().lease(edge);
+            long seen = log.registry().end();
+            rival = null;
+            own = log.write(Keys.lease(edge), lease);
+            log.readTo(own, news -> noteWhatCameFirst(news, seen));
+            if (rival != null) {
+                throw runsAlready(rival);
+            }
+            if (removal == null || !removal.phase().isExclusive()) {
+                return before == null ? "" : before.run();
+            }
+        }
+    }
+
+    private void noteWhatCameFirst(EdgeEvent news, long seen) {
+        EdgeRegistry.Lease lease = log.registry().lease(edge);
+        if (!news.edge().equals(edge) || news.kind() != EdgeEvent.Kind.HEARTBEAT || lease == null) {
+            return;
+        }
+        if (lease.offset() == own) {
+            removal = log.registry().removal(edge);
+        } else if (lease.offset() >= seen && lease.offset() < own) {
+            rival = lease;
+        }
+    }
+
+    private void awaitRemoval() {
+        if (isBeingRemoved()) {
+            LOG.warn("edge {} waits: it is being removed, because its lease was older than edge.expiry", edge);
+            if (!log.await(() -> !isBeingRemoved(), removalPatience)) {
+                throw new IllegalStateException("edge '" + edge + "' is being removed, because its lease was older than"
+                        + " edge.expiry, and no resolver has finished that within " + removalPatience.toSeconds()
+                        + " s");
+            }
+        }
+    }
+
+    private boolean isBeingRemoved() {
+        EdgeRegistry.Removal now = log.registry().removal(edge);
+        return now != null && now.phase().isExclusive();
+    }
+
+    private void refuseIfAlive() throws InterruptedException {
+        if (log.registry().lease(edge) == null) {
+            return;
+        }
+        long asked = log.write(Keys.leasePing(edge), null);
+        log.readTo(asked, news -> {});
+        if (log.await(() -> renewedSince(asked) != null, ANSWER)) {
+            throw runsAlready(Objects.requireNonNull(renewedSince(asked)));
+        }
+        LOG.info("edge {} was not ended: nobody answers for its lease", edge);
+    }
+
+    private EdgeRegistry.@Nullable Lease renewedSince(long asked) {
+        EdgeRegistry.Lease lease = log.registry().lease(edge);
+        return lease == null || lease.offset() < asked ? null : lease;
+    }
+
+    private IllegalStateException runsAlready(EdgeRegistry.Lease holder) {
+        return new IllegalStateException(
+                "edge '" + edge + "' runs already on host " + holder.host() + "; give each edge an edge.id of its own");
+    }
+}

@@ -1,0 +1,124 @@
+package io.hereabouts.bridge.cluster;
+
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.kafka.EdgeEvent;
+import io.hereabouts.schemas.kafka.EdgeRegistry;
+import io.hereabouts.schemas.kafka.EdgesLog;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.ops.HealthCheck;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows what is written about this edge in the Kafka topic {@code edges}, on a thread of its own. It has the lease
+ * renewed when somebody asks for that, and notices when the edge has lost the lease: to another process that took over
+ * when this one did not answer, or to a resolver that took the edge for gone.
+ */
+final class LeaseWatch implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
+
+    /**
+     * Records of another process after which the lease is lost. One is not enough: a process that claims the lease too
+     * late writes one, then finds the claim before its own and gives up.
+     */
+    private static final int HOLDS = 2;
+
+    private final EdgesLog log;
+    private final EdgeId edge;
+    private final String run;
+    private final String before;
+    private final Map<String, Integer> rivals = new HashMap<>();
+    private final Runnable asked;
+    private final BiConsumer<Loss, String> lost;
+    private final TopicFollower follower;
+    private volatile boolean closing;
+    private volatile @Nullable String reason;
+
+    /** How a lease is lost. */
+    public enum Loss {
+        /** Another process has it. */
+        SUPERSEDED,
+        /** A resolver took it away. */
+        EXPIRED
+    }
+
+    private LeaseWatch(
+            EdgesLog log, EdgeId edge, String run, String before, Runnable asked, BiConsumer<Loss, String> lost) {
+        this.log = log;
+        this.edge = edge;
+        this.run = run;
+        this.before = before;
+        this.asked = asked;
+        this.lost = lost;
+        this.follower = log.follower(() -> log.read(this::read));
+    }
+
+    /**
+     * Begins where the log stands.
+     *
+     * @param log closed with the watch
+     * @param run of this process
+     * @param before run of the process that had the lease before and did not answer; if it wakes up, it has to end, not
+     *     this one
+     * @param asked called when the lease is to be renewed
+     * @param lost called once, from the thread of the watch, with the reason
+     */
+    public static LeaseWatch start(
+            EdgesLog log, EdgeId edge, String run, String before, Runnable asked, BiConsumer<Loss, String> lost) {
+        LeaseWatch watch = new LeaseWatch(log, edge, run, before, asked, lost);
+        watch.follower.start();
+        return watch;
+    }
+
+    /** Why this edge has lost its lease; empty as long as it has it. */
+    public Optional<String> loss() {
+        return Optional.ofNullable(reason);
+    }
+
+    /** The health of its thread. */
+    HealthCheck health() {
+        return follower;
+    }
+
+    private void read(EdgeEvent news) {
+        if (!news.edge().equals(edge) || reason != null || closing) {
+            return;
+        }
+        EdgeRegistry.Lease lease = log.registry().lease(edge);
+        switch (news.kind()) {
+            case PING -> asked.run();
+            case HEARTBEAT -> {
+                if (lease != null
+                        && !lease.run().equals(run)
+                        && !lease.run().equals(before)
+                        && rivals.merge(lease.run(), 1, Integer::sum) >= HOLDS) {
+                    lose(Loss.SUPERSEDED, "it runs on host " + lease.host() + " now");
+                }
+            }
+            case LEASE_DELETED ->
+                lose(
+                        Loss.EXPIRED,
+                        "it was taken for gone: nothing was heard of it for edge.expiry, nor when it was asked");
+            case REMOVAL -> LOG.debug("removal of edge {}", edge);
+        }
+    }
+
+    private void lose(Loss loss, String why) {
+        String text = "edge '" + edge + "' has lost its lease: " + why;
+        reason = text;
+        lost.accept(loss, text);
+    }
+
+    /** Ends; what is written about the edge from now on does not count. */
+    @Override
+    public void close() {
+        closing = true;
+        follower.close();
+    }
+}

@@ -1,0 +1,5 @@
+/** The edge among the others: its lease, and the change of generation. */
+@NullMarked
+package io.hereabouts.bridge.cluster;
+
+import org.jspecify.annotations.NullMarked;

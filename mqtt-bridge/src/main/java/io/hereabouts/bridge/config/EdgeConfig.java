@@ -1,0 +1,405 @@
+package io.hereabouts.bridge.config;
+
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.settings.InvalidSettingsException;
+import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.schemas.settings.StackSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The configuration of an edge, checked once. Immutable; make one with {@link #builder} or {@link #of}.
+ *
+ * @param edge names the edge; two running edges must not share it
+ */
+public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing, Queues queues, Publish publish) {
+
+    /** The Receive Maximum of the broker: unacknowledged PUBLISH packets that a client may send. */
+    public static final int RECEIVE_MAXIMUM = 1_000;
+
+    /** The largest packet that MQTT can express, and the smallest limit that a descriptor in a SUBSCRIBE fits. */
+    private static final int MAX_PACKET = 268_435_460;
+
+    private static final int MIN_PACKET = 1 << 20;
+
+    /** Even with as many plain messages on top, HiveMQ accepts the sum as its own limit. */
+    private static final int MAX_QUEUE = 10_000_000;
+
+    /** Leaves space for topic, properties and the delivery's own fields below Kafka's record limits. */
+    private static final int MAX_PAYLOAD = 1_900_000;
+
+    /** The Kafka cluster, and the Kafka topics in it. */
+    public record Cluster(KafkaConnection kafka, TopicCatalogue topics) {}
+
+    /**
+     * The broker, and what its clients may ask of it.
+     *
+     * @param sessions directory in which the broker persists sessions; empty: in memory, where they end with the edge
+     * @param maxPacket largest packet that a client may send, in bytes
+     * @param plainQueue plain messages that HiveMQ may queue for a client, besides the edge's deliveries
+     * @param security empty: everybody may do everything
+     */
+    public record Mqtt(
+            Listeners listeners,
+            Optional<Path> sessions,
+            int maxPacket,
+            int plainQueue,
+            DescriptorLimits descriptors,
+            Optional<SecuritySettings> security) {}
+
+    /**
+     * Timeouts and intervals, each at least 1 ms.
+     *
+     * @param publishTimeout how long an acknowledgement waits for Kafka before the client is disconnected
+     * @param subscribeTimeout how long a SUBSCRIBE may take to become active; half of a client's Keep Alive if that is
+     *     less
+     * @param retry after which an unanswered interest or an unacknowledged record is sent again
+     * @param heartbeat at which the edge renews its lease
+     * @param reconcile at which the subscriptions of broker and edge are reconciled
+     */
+    public record Timing(
+            Duration publishTimeout,
+            Duration subscribeTimeout,
+            Duration retry,
+            Duration heartbeat,
+            Duration reconcile) {}
+
+    /**
+     * The limits of the clients' queues. QoS 0 is counted apart from QoS 1 and 2.
+     *
+     * @param window messages that a client may have at the broker at a time
+     * @param messages of QoS 1 and 2 that a client may have at the broker if sessions are persistent
+     * @param bytes that may wait for one client
+     * @param backpressureBytes of all clients that may wait for a broker with persistent sessions before the edge stops
+     *     reading from Kafka; and as many that are in memory only, before they are dropped
+     * @param discardsOldest what a full queue drops: true for the oldest message, false for the new one
+     * @param disconnectsSlow whether a client whose queue overflows is disconnected; messages are dropped in any case
+     */
+    public record Queues(
+            int window,
+            int messages,
+            long bytes,
+            long backpressureBytes,
+            boolean discardsOldest,
+            boolean disconnectsSlow) {}
+
+    /**
+     * What clients may publish.
+     *
+     * @param maxPayload largest payload that goes to Kafka, in bytes
+     * @param qos0Bytes of QoS 0 publications that may be in flight to Kafka
+     * @param retainedBytes memory for retained publications; retained messages of bridged topics have as much
+     * @param strictEntities whether a publication about an entity that the world does not have is refused
+     */
+    public record Publish(
+            int maxPayload, long qos0Bytes, long retainedBytes, boolean strictEntities, BridgedTopics bridged) {}
+
+    /** @throws IllegalArgumentException with everything that is wrong, named by its setting where it has one */
+    public EdgeConfig {
+        List<String> problems = new ArrayList<>();
+        mqtt.listeners().check(problems);
+        mqtt.security().ifPresent(s -> {
+            positive(problems, "security.reload", s.reload());
+            check(problems, Files.isReadable(s.file()), "security.file", s.file(), "a file that can be read");
+        });
+        between(problems, "mqtt.max-packet", mqtt.maxPacket(), MIN_PACKET, MAX_PACKET);
+        atLeast(problems, "plainQueue", mqtt.plainQueue(), 1);
+        int descriptorBytes = mqtt.descriptors().maxBytes();
+        check(
+                problems,
+                descriptorBytes <= DescriptorLimits.MAX_SENT_BYTES,
+                "neighborhood.max-bytes",
+                descriptorBytes,
+                "at most " + DescriptorLimits.MAX_SENT_BYTES);
+        positive(problems, "edge.publish-timeout", timing.publishTimeout());
+        positive(problems, "edge.subscribe-timeout", timing.subscribeTimeout());
+        positive(problems, "retry", timing.retry());
+        positive(problems, "heartbeat", timing.heartbeat());
+        positive(problems, "reconcile", timing.reconcile());
+        atLeast(problems, "window", queues.window(), 1);
+        between(problems, "edge.queue-messages", queues.messages(), 1, MAX_QUEUE);
+        atLeast(problems, "edge.queue-bytes", queues.bytes(), 0);
+        atLeast(problems, "edge.backpressure-bytes", queues.backpressureBytes(), 0);
+        between(problems, "edge.max-payload", publish.maxPayload(), 1, MAX_PAYLOAD);
+        atLeast(problems, "qos0Bytes", publish.qos0Bytes(), 1);
+        atLeast(problems, "edge.retained-bytes", publish.retainedBytes(), 0);
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException(String.join("; ", problems));
+        }
+    }
+
+    public KafkaConnection kafka() {
+        return cluster.kafka();
+    }
+
+    public TopicCatalogue topics() {
+        return cluster.topics();
+    }
+
+    /** Whether a session outlives the process of the edge. */
+    public boolean keepsSessions() {
+        return mqtt.sessions().isPresent();
+    }
+
+    /** Messages that the broker must be able to queue for a client: the edge's deliveries and plain messages. */
+    public int queueLimit() {
+        return (keepsSessions() ? queues.messages() : queues.window()) + mqtt.plainQueue();
+    }
+
+    /** Begins with the defaults, listening on any free port of localhost. */
+    public static Builder builder(EdgeId edge, KafkaConnection kafka, TopicCatalogue topics) {
+        return new Builder(edge, new Cluster(kafka, topics));
+    }
+
+    /**
+     * The configuration that these settings mean; what they do not name stays at its default.
+     *
+     * @param sessions directory in which the broker persists sessions; empty: in memory
+     * @throws InvalidSettingsException if there cannot be such Kafka topics or such limits
+     * @throws IllegalArgumentException with everything else that is wrong
+     */
+    public static EdgeConfig of(EdgeId edge, StackSettings settings, KafkaConnection kafka, Optional<Path> sessions)
+            throws InvalidSettingsException {
+        return builder(edge, kafka, Settings.topics(settings))
+                .listen(Listeners.of(settings.mqtt()))
+                .sessions(sessions)
+                .maxPacket(settings.mqtt().maxPacket())
+                .descriptors(Settings.descriptorLimits(settings))
+                .bridge(bridged(settings))
+                .security(security(settings))
+                .publishTimeout(settings.edge().publishTimeout())
+                .subscribeTimeout(settings.edge().subscribeTimeout())
+                .queueMessages(settings.edge().queueMessages())
+                .queueBytes(settings.edge().queueBytes())
+                .backpressureBytes(settings.edge().backpressureBytes())
+                .discardOldest(settings.edge().queueStrategy() == StackSettings.QueueStrategy.DISCARD_OLDEST)
+                .disconnectSlow(settings.edge().slowClients() == StackSettings.SlowClients.DISCONNECT)
+                .maxPayload(settings.edge().maxPayload())
+                .retainedBytes(settings.edge().retainedBytes())
+                .strictEntities(settings.edge().strictEntities())
+                .build();
+    }
+
+    /**
+     * The id in the settings; else one that is generated at the first start and kept in a directory.
+     *
+     * @param directory created if it is missing
+     */
+    public static EdgeId id(StackSettings settings, Path directory) throws IOException {
+        return EdgeIds.of(settings, directory);
+    }
+
+    /** The directory in which an edge with these settings persists sessions; empty if they are in memory. */
+    public static Optional<Path> sessions(StackSettings settings) {
+        return settings.mqtt().persistence() == StackSettings.Persistence.FILE
+                ? Optional.of(settings.data().resolve("mqtt"))
+                : Optional.empty();
+    }
+
+    private static BridgedTopics bridged(StackSettings settings) {
+        try {
+            return BridgedTopics.of(settings.bridge().topics().orElse(List.of()));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("bridge.topics: " + e.getMessage(), e);
+        }
+    }
+
+    private static Optional<SecuritySettings> security(StackSettings settings) {
+        if (settings.security().file().isPresent() && settings.mqtt().allowAnonymous()) {
+            throw new IllegalArgumentException(
+                    "mqtt.allow-anonymous is 'true' although there is a security.file: set it to false, and say in that file"
+                            + " under 'anonymous' what clients without credentials may do");
+        }
+        return settings.security()
+                .file()
+                .map(file -> new SecuritySettings(
+                        file,
+                        settings.security().reload(),
+                        settings.mqtt().tls().userFromCertificate()));
+    }
+
+    private static void positive(List<String> problems, String key, Duration value) {
+        check(problems, value.toMillis() >= 1, key, value, "at least 1 ms");
+    }
+
+    private static void atLeast(List<String> problems, String key, long value, long min) {
+        check(problems, value >= min, key, value, "at least " + min);
+    }
+
+    private static void between(List<String> problems, String key, long value, long min, long max) {
+        check(problems, value >= min && value <= max, key, value, min + " to " + max);
+    }
+
+    private static void check(List<String> problems, boolean valid, String key, Object value, String expected) {
+        if (!valid) {
+            problems.add(key + " is '" + value + "', expected " + expected);
+        }
+    }
+
+    /** Collects what differs from the defaults; the nested records document each value. Not thread-safe. */
+    public static final class Builder {
+        private final EdgeId edge;
+        private final Cluster cluster;
+        private Listeners listeners = Listeners.tcp("localhost", 0);
+        private Optional<Path> sessions = Optional.empty();
+        private int maxPacket = 2 << 20;
+        private int plainQueue = 1_000;
+        private DescriptorLimits descriptors = DescriptorLimits.DEFAULT;
+        private Optional<SecuritySettings> security = Optional.empty();
+        private Duration publishTimeout = Duration.ofSeconds(10);
+        private Duration subscribeTimeout = Duration.ofSeconds(15);
+        private Duration retry = Duration.ofSeconds(2);
+        private Duration heartbeat = Duration.ofSeconds(10);
+        private Duration reconcile = Duration.ofSeconds(25);
+        private int window = 1_000;
+        private int queueMessages = 100_000;
+        private long queueBytes = 64L << 20;
+        private long backpressureBytes = 256L << 20;
+        private boolean discardOldest;
+        private boolean disconnectSlow;
+        private int maxPayload = 1 << 20;
+        private long qos0Bytes = 16L << 20;
+        private long retainedBytes = 64L << 20;
+        private boolean strictEntities;
+        private BridgedTopics bridged = BridgedTopics.NONE;
+
+        private Builder(EdgeId edge, Cluster cluster) {
+            this.edge = edge;
+            this.cluster = cluster;
+        }
+
+        /** Listens for MQTT over TCP; port 0 for any free one. */
+        public Builder listen(String host, int port) {
+            return listen(Listeners.tcp(host, port));
+        }
+
+        public Builder listen(Listeners value) {
+            listeners = value;
+            return this;
+        }
+
+        public Builder sessions(Optional<Path> value) {
+            sessions = value;
+            return this;
+        }
+
+        public Builder maxPacket(int value) {
+            maxPacket = value;
+            return this;
+        }
+
+        public Builder plainQueue(int value) {
+            plainQueue = value;
+            return this;
+        }
+
+        public Builder descriptors(DescriptorLimits value) {
+            descriptors = value;
+            return this;
+        }
+
+        public Builder security(Optional<SecuritySettings> value) {
+            security = value;
+            return this;
+        }
+
+        public Builder publishTimeout(Duration value) {
+            publishTimeout = value;
+            return this;
+        }
+
+        public Builder subscribeTimeout(Duration value) {
+            subscribeTimeout = value;
+            return this;
+        }
+
+        public Builder retry(Duration value) {
+            retry = value;
+            return this;
+        }
+
+        public Builder heartbeat(Duration value) {
+            heartbeat = value;
+            return this;
+        }
+
+        public Builder reconcile(Duration value) {
+            reconcile = value;
+            return this;
+        }
+
+        public Builder window(int value) {
+            window = value;
+            return this;
+        }
+
+        public Builder queueMessages(int value) {
+            queueMessages = value;
+            return this;
+        }
+
+        public Builder queueBytes(long value) {
+            queueBytes = value;
+            return this;
+        }
+
+        public Builder backpressureBytes(long value) {
+            backpressureBytes = value;
+            return this;
+        }
+
+        public Builder discardOldest(boolean value) {
+            discardOldest = value;
+            return this;
+        }
+
+        public Builder disconnectSlow(boolean value) {
+            disconnectSlow = value;
+            return this;
+        }
+
+        public Builder maxPayload(int value) {
+            maxPayload = value;
+            return this;
+        }
+
+        public Builder qos0Bytes(long value) {
+            qos0Bytes = value;
+            return this;
+        }
+
+        public Builder retainedBytes(long value) {
+            retainedBytes = value;
+            return this;
+        }
+
+        public Builder strictEntities(boolean value) {
+            strictEntities = value;
+            return this;
+        }
+
+        public Builder bridge(BridgedTopics value) {
+            bridged = value;
+            return this;
+        }
+
+        /** @throws IllegalArgumentException with everything that is wrong */
+        public EdgeConfig build() {
+            return new EdgeConfig(
+                    edge,
+                    cluster,
+                    new Mqtt(listeners, sessions, maxPacket, plainQueue, descriptors, security),
+                    new Timing(publishTimeout, subscribeTimeout, retry, heartbeat, reconcile),
+                    new Queues(window, queueMessages, queueBytes, backpressureBytes, discardOldest, disconnectSlow),
+                    new Publish(maxPayload, qos0Bytes, retainedBytes, strictEntities, bridged));
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.hereabouts.bridge.config;
+
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.settings.StackSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.UUID;
+
+/**
+ * Finds the id of an edge: the one in the settings, else one that is generated at the first start and kept in a folder.
+ */
+final class EdgeIds {
+
+    private EdgeIds() {}
+
+    /**
+     * The edge's id.
+     *
+     * @param folder where a generated id is kept; created if it is missing
+     */
+    public static EdgeId of(StackSettings settings, Path folder) throws IOException {
+        if (settings.edge().id().isPresent()) {
+            return EdgeId.of(settings.edge().id().get());
+        }
+        Path file = folder.resolve("edge-id");
+        if (!Files.exists(file)) {
+            Files.createDirectories(folder);
+            // moved into place whole: a crash leaves no empty name behind
+            Path fresh = Files.createTempFile(folder, "edge-id", null);
+            Files.writeString(fresh, "edge-" + UUID.randomUUID());
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        }
+        return EdgeId.of(Files.readString(file).strip());
+    }
+}

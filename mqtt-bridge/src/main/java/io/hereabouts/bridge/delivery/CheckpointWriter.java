@@ -1,0 +1,244 @@
+package io.hereabouts.bridge.delivery;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records in Kafka how far the broker has an edge's deliveries, with the marks of what was seen by then and the clients
+ * that are behind the others. It does so at most once in {@link #INTERVAL}: after a kill, what was handed over since
+ * then is handed over again. Owned by the reader's thread.
+ */
+final class CheckpointWriter {
+
+    /** How much may be repeated after a kill. */
+    static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
+    private static final Duration LAST = Duration.ofSeconds(5);
+
+    /** So many batches may be under way before the next is read. */
+    private static final int MAX_STEPS = 16;
+
+    /** About how far apart, in offsets, the positions are that are remembered while a client is behind. */
+    private static final long SPACING = 500;
+
+    private record Step(Map<TopicPartition, Long> positions, BatchResult taken) {
+        long at() {
+            return positions.values().stream().mapToLong(Long::longValue).sum();
+        }
+    }
+
+    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final Set<TopicPartition> partitions;
+    private final Supplier<UncommittedOffsets> behind;
+    private final Deque<Step> underWay = new ArrayDeque<>();
+    private final Deque<Step> done = new ArrayDeque<>();
+    private ConsumerCheckpoint resumed = new ConsumerCheckpoint(0, "");
+    private @Nullable Map<TopicPartition, OffsetAndMetadata> committed;
+    private long committedAt = System.nanoTime();
+
+    /**
+     * @param consumer with a group of its own, and these partitions assigned
+     * @param behind what the broker does not have yet of all that was handed over; used for topics with one partition
+     *     only
+     */
+    CheckpointWriter(
+            KafkaConsumer<byte[], byte[]> consumer,
+            Collection<TopicPartition> partitions,
+            Supplier<UncommittedOffsets> behind) {
+        this.consumer = consumer;
+        this.partitions = Set.copyOf(partitions);
+        this.behind = behind;
+    }
+
+    /**
+     * Goes to where an earlier run stopped.
+     *
+     * @param from told the reading point of the earlier run
+     * @return false if there was no earlier run, or the topic had other partitions
+     */
+    boolean resume(Consumer<ConsumerCheckpoint> from) {
+        Map<TopicPartition, OffsetAndMetadata> before = new HashMap<>(consumer.committed(partitions));
+        before.values().removeIf(at -> at == null);
+        if (!before.keySet().equals(partitions)) {
+            return false;
+        }
+        Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+        before.forEach((partition, at) -> {
+            consumer.seek(partition, at);
+            resumed = ConsumerCheckpoint.parse(at.offset(), at.metadata())
+                    .before(ends.getOrDefault(partition, at.offset()));
+            from.accept(resumed);
+        });
+        return true;
+    }
+
+    /** Records where reading begins, so that a run that is killed at once can be continued from there. */
+    void begin() {
+        CompletableFuture<Void> already = CompletableFuture.completedFuture(null);
+        done.add(new Step(positions(), new BatchResult(already, already, resumed.marks())));
+        consumer.commitSync(offsets(positions(), resumed));
+    }
+
+    /** Records are missing: the offsets of the earlier run say nothing. */
+    void gap() {
+        resumed = new ConsumerCheckpoint(0, "");
+    }
+
+    /** The records before the consumer's position have been handed over. */
+    void handedOver(BatchResult taken) {
+        underWay.add(new Step(positions(), taken));
+    }
+
+    /**
+     * Records how far the broker has everything, if that has changed and it is time to. Waits if the broker has too
+     * much to catch up with.
+     *
+     * @param atMost how long to wait
+     * @return false if the broker has to catch up before more is read
+     */
+    boolean mayGoOn(Duration atMost) {
+        Step first = underWay.peek();
+        if (first != null && underWay.size() >= MAX_STEPS) {
+            await(first.taken().done(), atMost);
+        }
+        advance();
+        if (System.nanoTime() - committedAt >= INTERVAL.toNanos()) {
+            committedAt = System.nanoTime();
+            Map<TopicPartition, OffsetAndMetadata> offsets = point();
+            if (!offsets.isEmpty() && !offsets.equals(committed)) {
+                committed = offsets;
+                consumer.commitAsync(offsets, (all, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("Kafka did not take how far deliveries came: {}", failure.toString());
+                        committed = null;
+                    }
+                });
+            }
+        }
+        return underWay.size() < MAX_STEPS;
+    }
+
+    /**
+     * Waits a while for the broker, then records for the last time how far it has everything.
+     *
+     * @param last completes when the broker has all that it will be handed
+     */
+    void end(CompletableFuture<Void> last) {
+        long until = System.nanoTime() + LAST.toNanos();
+        await(last, LAST);
+        for (Step first = underWay.peek(); first != null && System.nanoTime() < until; first = underWay.peek()) {
+            await(first.taken().done(), LAST);
+            advance();
+        }
+        try {
+            commitNow(point());
+        } catch (KafkaException e) {
+            LOG.warn("how far deliveries came is not in Kafka, the last ones will be repeated: {}", e.toString());
+        }
+    }
+
+    private void commitNow(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        if (offsets.isEmpty()) {
+            return;
+        }
+        try {
+            consumer.commitSync(offsets, LAST);
+        } catch (WakeupException e) {
+            // the wake-up that was meant to end the reading came late
+            consumer.commitSync(offsets, LAST);
+        }
+    }
+
+    /** Returns when it is done or has failed, or when the time is over. */
+    static void await(CompletableFuture<Void> what, Duration atMost) {
+        try {
+            what.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("the broker has not got it: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Moves batches that are dealt with from {@code underWay} to {@code done}. That includes what the broker could not
+     * take, which was counted as dropped.
+     */
+    private void advance() {
+        for (Step step = underWay.peek(); step != null && step.taken().done().isDone(); step = underWay.peek()) {
+            done.add(underWay.remove());
+            thinOut();
+        }
+    }
+
+    /** Keeps the last position, and some of those before it. */
+    private void thinOut() {
+        if (done.size() >= 3) {
+            Step last = done.removeLast();
+            Step middle = done.removeLast();
+            if (last.at() - done.getLast().at() >= SPACING) {
+                done.add(middle);
+            }
+            done.add(last);
+        }
+    }
+
+    /**
+     * The offsets to be committed; empty if there are none. While an earlier run had come further than this one, its
+     * record stays.
+     */
+    private Map<TopicPartition, OffsetAndMetadata> point() {
+        Step last = done.peekLast();
+        if (last == null || last.at() < resumed.read()) {
+            return Map.of();
+        }
+        UncommittedOffsets now = behind.get();
+        long lowest = now.lowest();
+        Step upTo = null;
+        while (!done.isEmpty() && done.getFirst().at() <= lowest) {
+            upTo = done.removeFirst();
+        }
+        if (upTo == null) {
+            return Map.of();
+        }
+        done.addFirst(upTo);
+        // also while no client is behind: what is on its way to another edge may hold the offset back
+        ConsumerCheckpoint point =
+                new ConsumerCheckpoint(upTo.at(), upTo.taken().marks()).with(last.at(), now.clients());
+        return offsets(upTo.positions(), point);
+    }
+
+    private Map<TopicPartition, Long> positions() {
+        Map<TopicPartition, Long> positions = new HashMap<>();
+        partitions.forEach(partition -> positions.put(partition, consumer.position(partition)));
+        return positions;
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> offsets(
+            Map<TopicPartition, Long> positions, ConsumerCheckpoint point) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        positions.forEach(
+                (partition, position) -> offsets.put(partition, new OffsetAndMetadata(position, point.text())));
+        return offsets;
+    }
+}

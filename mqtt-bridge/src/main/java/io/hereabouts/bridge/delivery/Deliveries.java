@@ -1,0 +1,202 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.SessionListener;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
+
+/**
+ * Passes messages to the broker within each client's window, and counts what becomes of them. Owned by the edge's
+ * thread, but for the methods that report on a connection, which move there themselves.
+ */
+public final class Deliveries implements SessionListener {
+
+    /**
+     * A message for a client that was dropped.
+     *
+     * @param at milliseconds since 1970
+     */
+    public record Drop(DropReason reason, int qos, long at) {}
+
+    /** Finds another receiver for a message that a member of a shared subscription did not get. */
+    public interface Reassigner {
+        /** Returns the messages for other members at this edge; none if it was rerouted or dropped. */
+        List<OutboundPublish> reassign(OutboundPublish message, DropReason reason, long now);
+    }
+
+    /**
+     * Tokens begin at the start time in milliseconds, shifted by so many bits. A run sends a client fewer than 2^20
+     * messages in a millisecond, so the next run does not reuse its tokens.
+     */
+    private static final int TOKEN_BITS = 20;
+
+    /** Messages that HiveMQ may be storing at a time: enough to keep it busy, few enough for the next not to wait long. */
+    private static final int STORING = 128;
+
+    private final EdgeRuntime runtime;
+    private final Broker broker;
+    private final Reassigner shared;
+    private final ClientDeliveries clients;
+    private final LastDrops drops = new LastDrops();
+
+    /** By connection, the tokens that no earlier connection of its client was sent. */
+    private final Map<Long, LongPredicate> unwritten = new ConcurrentHashMap<>();
+
+    public Deliveries(EdgeRuntime runtime, Broker broker, BackpressureBudget budget, Reassigner shared) {
+        this.runtime = runtime;
+        this.broker = broker;
+        this.shared = shared;
+        this.clients =
+                new ClientDeliveries(new ToBroker(), bounds(runtime.config()), budget, runtime.now() << TOKEN_BITS);
+        runtime.every(EdgeRuntime.TICK, () -> clients.tick(runtime.now()));
+        runtime.sampledGauge("hereabouts.edge.pending.bytes", clients::waitingBytes);
+        runtime.sampledGauge("hereabouts.edge.in.flight", clients::inFlight);
+    }
+
+    private static DeliveryBounds bounds(EdgeConfig config) {
+        EdgeConfig.Queues queues = config.queues();
+        int queue = queues.discardsOldest() ? config.queueLimit() : queues.messages();
+        return new DeliveryBounds(
+                queues.window(),
+                queues.bytes(),
+                queues.discardsOldest(),
+                config.keepsSessions() ? Optional.of(new DeliveryBounds.Kept(queue, STORING)) : Optional.empty(),
+                UserPropertyNames.DEFAULT);
+    }
+
+    /** The queues of the clients. */
+    public ClientDeliveries queues() {
+        return clients;
+    }
+
+    /** The last message for the client that this run of the edge has dropped. */
+    public Optional<Drop> lastDrop(String client) {
+        return drops.of(client);
+    }
+
+    /** Whether it is known that no earlier connection of the client was sent the message. Thread-safe. */
+    public boolean isUnwritten(long connection, long token) {
+        LongPredicate tokens = unwritten.get(connection);
+        return tokens != null && tokens.test(token);
+    }
+
+    /** The broker writes a message to the client. Thread-safe. */
+    public void written(String client, int qos, long token) {
+        runtime.loop().execute(() -> clients.written(client, qos, token, runtime.now()));
+    }
+
+    /** The client has acknowledged a message. Thread-safe. */
+    public void acknowledged(String client, long token) {
+        runtime.loop().execute(() -> clients.acknowledged(client, token, runtime.now()));
+    }
+
+    /** Another extension has prevented a message that was reported as written. Thread-safe. */
+    public void prevented(String client, long token) {
+        runtime.loop().execute(() -> clients.prevented(client, token, runtime.now()));
+    }
+
+    /** A message has expired between the broker's queue and the client. Thread-safe. */
+    public void expired(String client, int qos, long token) {
+        runtime.loop().execute(() -> clients.expired(client, qos, token, runtime.now()));
+    }
+
+    @Override
+    public void connected(Accepted connection, long now) {
+        clients.connected(connection.client(), connection.maxPacketBytes(), now);
+        unwritten.put(connection.connection(), clients.unwritten(connection.client()));
+    }
+
+    @Override
+    public void closed(Closed connection, long now) {
+        unwritten.remove(connection.connection());
+    }
+
+    @Override
+    public void offline(String client) {
+        clients.disconnected(client);
+    }
+
+    @Override
+    public void sessionEnded(String client, long now) {
+        clients.sessionEnded(client, now);
+    }
+
+    @Override
+    public Collection<String> clients() {
+        return clients.away();
+    }
+
+    private final class ToBroker implements ClientDeliveries.Output {
+
+        @Override
+        public void send(OutboundPublish message, long token) {
+            String client = message.copy().client();
+            int qos = message.copy().qos();
+            CompletionStage<Boolean> queued =
+                    broker.isRunning() ? broker.deliver(message, token) : CompletableFuture.completedStage(false);
+            queued.whenComplete((subscribed, failure) -> {
+                if (failure != null || !subscribed) {
+                    runtime.loop().execute(() -> clients.notTaken(client, qos, token, runtime.now()));
+                } else if (qos > 0 && runtime.config().keepsSessions()) {
+                    runtime.loop().execute(() -> clients.taken(client, token, runtime.now()));
+                }
+            });
+        }
+
+        /** Measures the latency, but not of replayed publications, which no edge received, nor of retained ones. */
+        @Override
+        public void handedOver(OutboundPublish message, long now) {
+            Publication publication = message.publication();
+            if (message.retained()) {
+                runtime.metrics().retainedHandedOut(message.copy().qos());
+            } else if (!publication.getEdge().isEmpty()) {
+                runtime.metrics().latency(message.copy().qos(), now - publication.getEventTime());
+            }
+        }
+
+        @Override
+        public void delivered(int qos) {
+            runtime.metrics().delivered(qos);
+        }
+
+        @Override
+        public void dropped(OutboundPublish message, DropReason reason) {
+            int qos = message.copy().qos();
+            runtime.metrics().dropped(reason, qos);
+            drops.dropped(message.copy().client(), new Drop(reason, qos, runtime.now()));
+        }
+
+        @Override
+        public void left(OutboundPublish message, DropReason reason, long now) {
+            shared.reassign(message, reason, now).forEach(other -> clients.offer(other, now));
+        }
+
+        @Override
+        public void stalled(String client) {
+            if (broker.isRunning()) {
+                broker.remind(client);
+            }
+        }
+
+        /** Disconnects the client if that is configured. Its session stays, with what waits in it. */
+        @Override
+        public void overflowed(String client) {
+            if (runtime.config().queues().disconnectsSlow() && broker.isRunning()) {
+                runtime.metrics().refused("connection", "slow");
+                var unused = broker.disconnect(
+                        client, ReasonCode.QUOTA_EXCEEDED, "too much waits for the client: it does not keep up");
+            }
+        }
+    }
+}

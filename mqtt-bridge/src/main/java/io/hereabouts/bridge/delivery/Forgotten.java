@@ -1,8 +1,0 @@
-package io.hereabouts.bridge.delivery;
-
-/**
- * A message that a {@link DeliveryWindow} has given up.
- *
- * @param written whether the broker has written it to the client
- */
-record Forgotten<M>(M message, boolean written) {}

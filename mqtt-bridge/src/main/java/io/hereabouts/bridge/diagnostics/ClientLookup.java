@@ -1,0 +1,98 @@
+package io.hereabouts.bridge.diagnostics;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.ops.Lookup;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers {@code /clients?id=ID} with what an edge knows of a client. With {@code &entity=ID}, and perhaps
+ * {@code &topic=NAME}, it adds the {@link Explanation} why the client gets such publications or not. Thread-safe.
+ */
+public final class ClientLookup implements Lookup {
+
+    /** The path of the endpoint. */
+    public static final String PATH = "/clients";
+
+    private static final String ENTITY = "entity";
+    private static final String TOPIC = "topic";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final ClientReports clients;
+    private final Explanation.Stack stack;
+    /** An explanation reads whole Kafka topics, on one of the threads that health is answered by. */
+    private final Semaphore explaining = new Semaphore(2);
+
+    public ClientLookup(ClientReports clients, Explanation.Stack stack) {
+        this.clients = clients;
+        this.stack = stack;
+    }
+
+    @Override
+    public Optional<JsonNode> of(String client, Map<String, String> more) throws TimeoutException {
+        if (more.isEmpty()) {
+            return clients.of(client).map(ClientLookup::json);
+        }
+        if (!more.containsKey(ENTITY) || !Set.of(ENTITY, TOPIC).containsAll(more.keySet())) {
+            throw new IllegalArgumentException("expected " + PATH + "?id=…[&entity=…[&topic=…]]");
+        }
+        EntityId entity = EntityId.of(more.get(ENTITY));
+        TopicName topic = more.containsKey(TOPIC) ? TopicName.parse(more.get(TOPIC)) : null;
+        Optional<ClientReport> report = clients.of(client);
+        if (report.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(json(report.get()).set("aboutEntity", JSON.valueToTree(explain(client, entity, topic))));
+    }
+
+    private List<Explanation.Path> explain(String client, EntityId entity, @Nullable TopicName topic)
+            throws TimeoutException {
+        if (!explaining.tryAcquire()) {
+            throw new TimeoutException("other explanations are under way, try again");
+        }
+        try {
+            return Explanation.of(stack, client, entity, topic, Clock.systemUTC());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while asking Kafka", e);
+        } finally {
+            explaining.release();
+        }
+    }
+
+    private static ObjectNode json(ClientReport report) {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("client", report.client())
+                .put("connected", report.connected());
+        ArrayNode subscriptions = json.putArray("subscriptions");
+        report.subscriptions().forEach(s -> subscriptions
+                .addObject()
+                .put("topicFilter", s.subscription().filter().text())
+                .put("neighborhoodId", s.subscription().name().orElse(""))
+                .put("qos", s.subscription().options().qos())
+                .put("waitingFor", s.waitingFor()));
+        json.putObject("deliveries")
+                .put("withBroker", report.backlog().withBroker())
+                .put("waiting", report.backlog().waiting())
+                .put("waitingBytes", report.backlog().waitingBytes());
+        report.lastDrop().ifPresent(drop -> json.putObject("lastDrop")
+                .put("reason", drop.reason().tag())
+                .put("qos", drop.qos())
+                .put("at", Instant.ofEpochMilli(drop.at()).toString()));
+        return json;
+    }
+}

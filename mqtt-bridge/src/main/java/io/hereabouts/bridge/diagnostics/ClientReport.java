@@ -1,0 +1,28 @@
+package io.hereabouts.bridge.diagnostics;
+
+import io.hereabouts.bridge.delivery.Backlog;
+import io.hereabouts.bridge.delivery.Deliveries;
+import io.hereabouts.bridge.subscription.Subscription;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What an edge knows of a client.
+ *
+ * @param subscriptions that it serves
+ * @param lastDrop the last copy for it that this run of the edge has dropped
+ */
+public record ClientReport(
+        String client,
+        boolean connected,
+        List<Served> subscriptions,
+        Backlog backlog,
+        Optional<Deliveries.Drop> lastDrop) {
+
+    /**
+     * One of its subscriptions.
+     *
+     * @param waitingFor what has to happen before routers send everything for it, in words; "nothing" if they do
+     */
+    public record Served(Subscription subscription, String waitingFor) {}
+}

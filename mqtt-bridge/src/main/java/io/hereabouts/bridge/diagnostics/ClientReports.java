@@ -1,0 +1,48 @@
+package io.hereabouts.bridge.diagnostics;
+
+import io.hereabouts.bridge.delivery.Deliveries;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.Futures;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Reports what an edge knows of its clients. Thread-safe. */
+public final class ClientReports {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final EdgeLoop loop;
+    private final SessionTable sessions;
+    private final Subscriptions subscriptions;
+    private final Deliveries deliveries;
+
+    public ClientReports(EdgeLoop loop, SessionTable sessions, Subscriptions subscriptions, Deliveries deliveries) {
+        this.loop = loop;
+        this.sessions = sessions;
+        this.subscriptions = subscriptions;
+        this.deliveries = deliveries;
+    }
+
+    /**
+     * The report on a client; empty if it is not connected here and has no subscription.
+     *
+     * @throws IllegalStateException if the edge's thread does not answer within 5 s
+     */
+    public Optional<ClientReport> of(String client) {
+        return Futures.await(loop.submit(() -> report(client)), TIMEOUT, "look up a client");
+    }
+
+    private Optional<ClientReport> report(String client) {
+        List<ClientReport.Served> served = subscriptions.table().ofClient(client).stream()
+                .map(s -> new ClientReport.Served(s, subscriptions.waitingFor(s)))
+                .toList();
+        boolean connected = sessions.isConnected(client);
+        return served.isEmpty() && !connected
+                ? Optional.empty()
+                : Optional.of(new ClientReport(
+                        client, connected, served, deliveries.queues().backlog(client), deliveries.lastDrop(client)));
+    }
+}

@@ -1,0 +1,354 @@
+package io.hereabouts.bridge.diagnostics;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.share.Rendezvous;
+import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.avro.Slice;
+import io.hereabouts.schemas.avro.Subscription;
+import io.hereabouts.schemas.kafka.EdgeRegistry;
+import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
+import io.hereabouts.schemas.kafka.EdgesLog;
+import io.hereabouts.schemas.kafka.GenerationsTopic;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.SliceIds;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Explains why a client gets, or does not get, the publications about an entity. Follows them backwards through what
+ * Kafka holds, from the client's subscriptions over its edge's interests and the filters in the entity's partition to
+ * the router that applies them. Only reads. What becomes of a delivery in an edge is told by that edge's metrics. For
+ * one thread.
+ */
+public final class Explanation {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /**
+     * One condition for the client to get the publications.
+     *
+     * @param holds whether it is met
+     * @param text what there is, or what is missing
+     */
+    public record Step(boolean holds, String text) {}
+
+    /**
+     * The conditions for one subscription.
+     *
+     * @param subscription as its client named it
+     */
+    public record Path(String subscription, List<Step> steps) {
+        public Path {
+            steps = List.copyOf(steps);
+        }
+
+        /** Whether all conditions are met. */
+        public boolean holds() {
+            return steps.stream().allMatch(Step::holds);
+        }
+    }
+
+    /**
+     * Where to look.
+     *
+     * @param topics of any generation
+     * @param edgeTimeout after how long without a heartbeat routers take an edge for silent
+     */
+    public record Stack(KafkaConnection kafka, TopicCatalogue topics, Duration edgeTimeout) {}
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue topics;
+    private final Duration silence;
+    private final EntityId entity;
+    private final @Nullable TopicName topic;
+    private final TopicPartition filters;
+    private final TopicPartition publications;
+    private final Clock clock;
+
+    private Explanation(Stack stack, TopicCatalogue topics, EntityId entity, @Nullable TopicName topic, Clock clock) {
+        this.kafka = stack.kafka();
+        this.topics = topics;
+        this.silence = stack.edgeTimeout();
+        this.entity = entity;
+        this.topic = topic;
+        this.clock = clock;
+        int partition = Partitions.partitionOf(entity, topics.partitions());
+        this.filters = new TopicPartition(topics.filters(), partition);
+        this.publications = new TopicPartition(topics.publications(), partition);
+    }
+
+    /**
+     * Looks how things are now.
+     *
+     * @param topic the topic name that is published to; null for any
+     * @param clock about as Kafka's
+     * @return one path for each subscription of the client; empty if it has none
+     * @throws TimeoutException if Kafka does not answer, or refuses to
+     */
+    public static List<Path> of(Stack stack, String client, EntityId entity, @Nullable TopicName topic, Clock clock)
+            throws InterruptedException, TimeoutException {
+        try {
+            TopicCatalogue now = stack.topics()
+                    .at(GenerationsTopic.read(stack.kafka(), stack.topics(), PATIENCE)
+                            .published());
+            return new Explanation(stack, now, entity, topic, clock).explain(client);
+        } catch (KafkaException | ExecutionException e) {
+            throw (TimeoutException) new TimeoutException(e.getMessage()).initCause(e);
+        }
+    }
+
+    private List<Path> explain(String client) throws InterruptedException, ExecutionException {
+        Map<String, Subscription> subscriptions = subscriptionsOf(client);
+        if (subscriptions.isEmpty()) {
+            return List.of();
+        }
+        Set<String> keys = new HashSet<>();
+        Set<NeighborhoodId> shared = new HashSet<>();
+        for (Subscription subscription : subscriptions.values()) {
+            Interest interest = interestOf(subscription);
+            Stream.of(Keys.interest(interest), Keys.filterInterest(interest), Keys.slice(interest.neighborhood()))
+                    .forEach(key -> keys.add(text(key)));
+            if (interest.isShared()) {
+                shared.add(interest.neighborhood());
+            }
+        }
+        Map<String, ConsumerRecord<byte[], byte[]>> interests = new HashMap<>();
+        TopicReader.readAll(kafka, topics.interests(), latest(interests, key -> keys.contains(text(key))));
+        EdgeRegistry edges = edges();
+        Map<String, ConsumerRecord<byte[], byte[]>> applicable = new HashMap<>();
+        TopicReader.read(
+                kafka,
+                filters,
+                latest(
+                        applicable,
+                        key -> keys.contains(text(key))
+                                || sharedInterest(key)
+                                        .filter(other -> shared.contains(other.neighborhood()))
+                                        .isPresent()));
+        Router router = router();
+        List<Path> paths = new ArrayList<>();
+        for (Subscription subscription : subscriptions.values()) {
+            List<Step> steps = new ArrayList<>();
+            Interest interest = interestOf(subscription);
+            matches(interest.topicFilter()).ifPresent(steps::add);
+            steps.add(lease(interest.edge(), edges));
+            steps.add(
+                    interests.containsKey(text(Keys.interest(interest)))
+                            ? new Step(true, "its edge has asked for it")
+                            : new Step(false, "its edge has not asked the resolver for it"));
+            if (!interest.neighborhood().equals(NeighborhoodId.EVERYWHERE)) {
+                steps.add(member(applicable.get(text(Keys.slice(interest.neighborhood())))));
+            }
+            ConsumerRecord<byte[], byte[]> filter = applicable.get(text(Keys.filterInterest(interest)));
+            steps.add(
+                    filter == null
+                            ? new Step(false, "there is no filter for it in " + filters)
+                            : router.applied(filter.offset()));
+            if (interest.isShared()) {
+                steps.add(chosen(interest, applicable.values(), edges));
+            }
+            steps.add(router.routes());
+            paths.add(new Path(name(subscription), steps));
+        }
+        return paths;
+    }
+
+    private static Interest interestOf(Subscription subscription) {
+        SubscribedFilter filter = SubscribedFilter.parse(subscription.getTopicFilter());
+        return new Interest(
+                NeighborhoodId.of(subscription.getNeighborhood()),
+                filter.topicFilter(),
+                filter.share(),
+                EdgeId.of(subscription.getEdge()));
+    }
+
+    private static String name(Subscription subscription) {
+        String what = subscription.getNeighborhoodId().isEmpty()
+                ? "without neighborhood"
+                : "neighborhood " + subscription.getNeighborhoodId();
+        return subscription.getTopicFilter() + ", " + what + ", on edge " + subscription.getEdge();
+    }
+
+    private Optional<Step> matches(TopicFilter filter) {
+        return Optional.ofNullable(topic)
+                .map(name -> filter.matches(name)
+                        ? new Step(true, "topic filter " + filter + " matches " + name)
+                        : new Step(false, "topic filter " + filter + " does not match " + name));
+    }
+
+    private Step lease(EdgeId edge, EdgeRegistry edges) {
+        Lease lease = edges.lease(edge);
+        if (lease == null) {
+            return new Step(false, "edge " + edge + " has no lease: it does not run");
+        }
+        Duration silent = Duration.ofMillis(Math.max(0, clock.millis() - lease.appendedAt()));
+        return new Step(
+                silent.compareTo(silence) < 0, "edge " + edge + " was last heard of " + silent.toSeconds() + " s ago");
+    }
+
+    private Step member(@Nullable ConsumerRecord<byte[], byte[]> slice) {
+        if (slice == null) {
+            return new Step(
+                    false, "the neighborhood has no entity in " + filters + ", which is where " + entity + " is");
+        }
+        try {
+            Slice read = Framing.decode(slice.value(), Slice.class);
+            byte[] id = entity.bytes();
+            boolean[] found = new boolean[1];
+            ByteBuffer ids = read.getIds().duplicate();
+            byte[] packed = new byte[ids.remaining()];
+            ids.get(packed);
+            SliceIds.decode(packed, read.getCount(), each -> found[0] |= Arrays.equals(each, id));
+            return new Step(
+                    found[0],
+                    "of the " + read.getTotal() + " entities of the neighborhood, by world version "
+                            + read.getWorldVersion() + ", " + entity + (found[0] ? " is one" : " is none"));
+        } catch (UndecodableException e) {
+            return new Step(false, "the slice in " + filters + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Whether the interest's edge is the one of its group that gets what is about the entity. Which of its members gets
+     * it is that edge's choice.
+     */
+    private Step chosen(Interest own, Collection<ConsumerRecord<byte[], byte[]>> filtersNow, EdgeRegistry edges) {
+        Set<EdgeId> all = new TreeSet<>();
+        for (ConsumerRecord<byte[], byte[]> filter : filtersNow) {
+            sharedInterest(filter.key())
+                    .filter(interest -> interest.group().equals(own.group()))
+                    .ifPresent(interest -> all.add(interest.edge()));
+        }
+        // as routers see it, who compare with the last record of all
+        List<EdgeId> silent = edges.expired(silence);
+        EdgeId chosen = Rendezvous.choose(
+                all,
+                Rendezvous.hash(entity.bytes()),
+                edge -> Rendezvous.hash(edge.value()),
+                edge -> edges.lease(edge) != null && !silent.contains(edge));
+        return new Step(
+                own.edge().equals(chosen),
+                "of the edges " + all + " of group " + own.group().filter().share() + " " + chosen
+                        + " has what is about " + entity + ", for one of its members");
+    }
+
+    /** How far the routers are with the entity's partition. */
+    private record Router(String group, long appliedUpTo, long behind) {
+
+        Step applied(long offset) {
+            return new Step(
+                    appliedUpTo > offset,
+                    "the filter is at offset " + offset + ", routers of " + group + " have read up to " + appliedUpTo);
+        }
+
+        Step routes() {
+            return new Step(behind == 0, behind + " publications of the partition are not routed yet");
+        }
+    }
+
+    private Router router() throws InterruptedException, ExecutionException {
+        try (Admin admin = Admin.create(kafka.base("hereabouts-explain"))) {
+            Map<TopicPartition, OffsetAndMetadata> committed = admin.listConsumerGroupOffsets(topics.routerGroup())
+                    .partitionsToOffsetAndMetadata()
+                    .get();
+            long end = admin.listOffsets(Map.of(publications, OffsetSpec.latest()))
+                    .partitionResult(publications)
+                    .get()
+                    .offset();
+            return new Router(
+                    topics.routerGroup(), offset(committed.get(filters)), end - offset(committed.get(publications)));
+        }
+    }
+
+    private static long offset(@Nullable OffsetAndMetadata committed) {
+        return committed == null ? 0 : committed.offset();
+    }
+
+    private EdgeRegistry edges() {
+        try (EdgesLog log = new EdgesLog(kafka, "hereabouts-explain-edges", topics)) {
+            log.readToEnd();
+            return log.registry();
+        }
+    }
+
+    private Map<String, Subscription> subscriptionsOf(String client) {
+        Map<String, Subscription> subscriptions = new TreeMap<>();
+        TopicReader.readAll(kafka, topics.subscriptions(), record -> {
+            try {
+                Subscription row = record.value() == null ? null : Framing.decode(record.value(), Subscription.class);
+                if (row == null) {
+                    subscriptions.remove(text(record.key()));
+                } else if (row.getClient().equals(client)) {
+                    subscriptions.put(text(record.key()), row);
+                }
+            } catch (UndecodableException e) {
+                // no edge can read it either
+                subscriptions.remove(text(record.key()));
+            }
+        });
+        return subscriptions;
+    }
+
+    /** Keeps the latest record of some keys only: an edge has no room for all that a large system holds. */
+    private static Consumer<ConsumerRecord<byte[], byte[]>> latest(
+            Map<String, ConsumerRecord<byte[], byte[]>> into, Predicate<byte[]> wanted) {
+        return record -> {
+            if (record.value() == null) {
+                into.remove(text(record.key()));
+            } else if (wanted.test(record.key())) {
+                into.put(text(record.key()), record);
+            }
+        };
+    }
+
+    private static Optional<Interest> sharedInterest(byte[] filterKey) {
+        try {
+            return Keys.isFilterInterest(filterKey)
+                    ? Optional.of(Keys.parseFilterInterest(filterKey)).filter(Interest::isShared)
+                    : Optional.empty();
+        } catch (UndecodableException e) {
+            // no router can read it either
+            return Optional.empty();
+        }
+    }
+
+    private static String text(byte[] key) {
+        return new String(key, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,212 @@
+package io.hereabouts.bridge.hivemq;
+
+import com.hivemq.extension.sdk.api.async.Async;
+import com.hivemq.extension.sdk.api.async.TimeoutFallback;
+import com.hivemq.extension.sdk.api.auth.SubscriptionAuthorizer;
+import com.hivemq.extension.sdk.api.auth.parameter.SubscriptionAuthorizerInput;
+import com.hivemq.extension.sdk.api.auth.parameter.SubscriptionAuthorizerOutput;
+import com.hivemq.extension.sdk.api.client.ClientContext;
+import com.hivemq.extension.sdk.api.interceptor.suback.SubackOutboundInterceptor;
+import com.hivemq.extension.sdk.api.interceptor.suback.parameter.SubackOutboundInput;
+import com.hivemq.extension.sdk.api.interceptor.suback.parameter.SubackOutboundOutput;
+import com.hivemq.extension.sdk.api.interceptor.subscribe.SubscribeInboundInterceptor;
+import com.hivemq.extension.sdk.api.interceptor.subscribe.parameter.SubscribeInboundInput;
+import com.hivemq.extension.sdk.api.interceptor.subscribe.parameter.SubscribeInboundOutput;
+import com.hivemq.extension.sdk.api.packets.general.ModifiableUserProperties;
+import com.hivemq.extension.sdk.api.packets.subscribe.ModifiableSubscription;
+import com.hivemq.extension.sdk.api.packets.subscribe.RetainHandling;
+import com.hivemq.extension.sdk.api.packets.subscribe.SubackReasonCode;
+import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
+import io.hereabouts.bridge.hivemq.internal.ClientQueues;
+import io.hereabouts.bridge.neighborhood.StatusTopics;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.subscription.ConstraintParser;
+import io.hereabouts.bridge.subscription.PendingFilter;
+import io.hereabouts.bridge.subscription.PendingFilter.Verdict;
+import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles SUBSCRIBE packets in three steps. The inbound interceptor decides what is asked for, rewrites
+ * neighborhood subscriptions to hidden topic filters and starts to make them active. The authorizer holds each topic
+ * filter until it is active; no other place can give a reason code and a reason string. The interceptor of the outgoing
+ * SUBACK runs when HiveMQ has stored the subscriptions, and lets the edge serve them.
+ */
+final class SubscribeInterceptor implements ClientInterceptor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SubscribeInterceptor.class);
+    private static final Duration SLACK = Duration.ofSeconds(10);
+    private static final Verdict INTERNAL_ERROR = new Verdict(ReasonCode.UNSPECIFIED_ERROR, "internal error");
+    private static final Set<SubackReasonCode> GRANTED =
+            Set.of(SubackReasonCode.GRANTED_QOS_0, SubackReasonCode.GRANTED_QOS_1, SubackReasonCode.GRANTED_QOS_2);
+
+    /**
+     * Characters that the reasons of one SUBACK may have together. HiveMQ joins them into one reason string of at most
+     * 65,535 bytes; each character takes up to three.
+     */
+    private static final int MAX_REASONS = 20_000;
+
+    /** The user property by which the authorizer, which gets one topic filter at a time, knows its SUBSCRIBE. */
+    private static final String PACKET_ID = ClientQueues.TAG_PROPERTY;
+
+    private record Subscribe(List<PendingFilter> filters, Iterator<PendingFilter> toAuthorize) {}
+
+    private final EdgeRuntime runtime;
+    private final Security security;
+    private final SubscriptionService subscriptions;
+    private final StatusTopics statuses;
+    private final ConstraintParser constraints;
+
+    public SubscribeInterceptor(
+            EdgeRuntime runtime, Security security, SubscriptionService subscriptions, StatusTopics statuses) {
+        this.runtime = runtime;
+        this.security = security;
+        this.subscriptions = subscriptions;
+        this.statuses = statuses;
+        this.constraints = new ConstraintParser(runtime.config().mqtt().descriptors());
+    }
+
+    @Override
+    public void install(Connection connection, ClientContext context, ClientPipeline pipeline) {
+        OfConnection interceptor = new OfConnection(connection);
+        connection.authorizer(interceptor);
+        context.addSubscribeInboundInterceptor(interceptor);
+        context.addSubackOutboundInterceptor(interceptor);
+    }
+
+    /** HiveMQ runs the tasks of one client id one after the other. */
+    private final class OfConnection
+            implements SubscribeInboundInterceptor, SubscriptionAuthorizer, SubackOutboundInterceptor {
+        private final Connection connection;
+        private final SubscribeRules rules;
+
+        /**
+         * The SUBSCRIBE packets that are not answered yet, by packet id. There may be several: HiveMQ also begins with
+         * the next one when it answers an UNSUBSCRIBE.
+         */
+        private final Map<Integer, Subscribe> unanswered = new ConcurrentHashMap<>();
+
+        OfConnection(Connection connection) {
+            this.connection = connection;
+            this.rules = new SubscribeRules(
+                    constraints,
+                    connection.client,
+                    connection::maySubscribe,
+                    (filter, neighborhood) -> security.maySubscribe(connection.rights(), filter, neighborhood));
+        }
+
+        @Override
+        public void onInboundSubscribe(SubscribeInboundInput input, SubscribeInboundOutput output) {
+            List<ModifiableSubscription> filters = output.getSubscribePacket().getSubscriptions();
+            List<PendingFilter> pending = new ArrayList<>();
+            try {
+                List<SubscribeRules.Decision> decisions = rules.decide(input.getSubscribePacket());
+                for (int i = 0; i < filters.size(); i++) {
+                    pending.add(begin(decisions.get(i), filters.get(i)));
+                }
+            } catch (RuntimeException e) {
+                LOG.error("SUBSCRIBE of {} failed", connection.client, e);
+                pending = Collections.nCopies(filters.size(), PendingFilter.decided(INTERNAL_ERROR));
+            }
+            int packetId = input.getSubscribePacket().getPacketId();
+            unanswered.put(packetId, new Subscribe(pending, pending.iterator()));
+            ModifiableUserProperties properties = output.getSubscribePacket().getUserProperties();
+            properties.removeName(PACKET_ID);
+            properties.addUserProperty(PACKET_ID, String.valueOf(packetId));
+        }
+
+        private PendingFilter begin(SubscribeRules.Decision decision, ModifiableSubscription filter) {
+            if (decision instanceof SubscribeRules.Refuse refused) {
+                runtime.metrics().refused("subscribe", refused.reason());
+                if (refused.code() == ReasonCode.NOT_AUTHORIZED) {
+                    connection.denied(security.audit(), "subscribe", refused.reason(), refused.text());
+                }
+                return PendingFilter.decided(new Verdict(refused.code(), refused.text()));
+            }
+            if (decision instanceof SubscribeRules.Serve serve) {
+                if (serve.wanted().isHidden()) {
+                    filter.setTopicFilter(serve.wanted().brokerFilter());
+                    filter.setRetainHandling(RetainHandling.DO_NOT_SEND);
+                }
+                return subscriptions.subscribe(serve.wanted(), timeout());
+            }
+            if (decision instanceof SubscribeRules.Status status) {
+                return statuses.subscribe(connection.client, status.filter());
+            }
+            if (decision instanceof SubscribeRules.Unserved unserved) {
+                runtime.metrics().unserved(unserved.reason());
+            }
+            return PendingFilter.decided(Verdict.GRANTED);
+        }
+
+        /**
+         * How long a SUBSCRIBE may take. While it is pending, HiveMQ reads nothing from the client, whose Keep Alive
+         * must not run out meanwhile.
+         */
+        private Duration timeout() {
+            Duration configured = runtime.config().timing().subscribeTimeout();
+            Duration half = Duration.ofMillis(connection.keepAliveSeconds * 500L);
+            return half.isZero() || half.compareTo(configured) > 0 ? configured : half;
+        }
+
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // a verdict never fails
+        public void authorizeSubscribe(SubscriptionAuthorizerInput input, SubscriptionAuthorizerOutput output) {
+            Subscribe subscribe = input.getUserProperties()
+                    .getFirst(PACKET_ID)
+                    .map(packetId -> unanswered.get(Integer.parseInt(packetId)))
+                    .orElse(null);
+            if (subscribe == null || !subscribe.toAuthorize().hasNext()) {
+                answer(INTERNAL_ERROR, MAX_REASONS, output);
+                return;
+            }
+            CompletableFuture<Verdict> verdict = subscribe.toAuthorize().next().verdict();
+            int maxReason = MAX_REASONS / subscribe.filters().size();
+            if (verdict.isDone()) {
+                answer(verdict.join(), maxReason, output);
+                return;
+            }
+            Async<SubscriptionAuthorizerOutput> held = output.async(timeout().plus(SLACK), TimeoutFallback.FAILURE);
+            verdict.thenAccept(decided -> {
+                answer(decided, maxReason, held.getOutput());
+                held.resume();
+            });
+        }
+
+        private static void answer(Verdict verdict, int maxReason, SubscriptionAuthorizerOutput output) {
+            if (verdict.code() == ReasonCode.SUCCESS) {
+                output.authorizeSuccessfully();
+            } else {
+                String reason = verdict.reason();
+                output.failAuthorization(
+                        ReasonCodes.suback(verdict.code()), reason.substring(0, Math.min(reason.length(), maxReason)));
+            }
+        }
+
+        @Override
+        public void onOutboundSuback(SubackOutboundInput input, SubackOutboundOutput output) {
+            Subscribe subscribe = unanswered.remove(input.getSubackPacket().getPacketIdentifier());
+            if (subscribe != null
+                    && subscribe.filters().stream()
+                            .anyMatch(filter -> filter.beforeSuback().isPresent())) {
+                List<SubackReasonCode> codes = input.getSubackPacket().getReasonCodes();
+                subscriptions.acknowledge(
+                        subscribe.filters(),
+                        i -> i < codes.size() && GRANTED.contains(codes.get(i)),
+                        output.async(SLACK)::resume);
+            }
+        }
+    }
+}

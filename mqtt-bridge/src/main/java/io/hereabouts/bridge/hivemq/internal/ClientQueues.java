@@ -1,0 +1,154 @@
+package io.hereabouts.bridge.hivemq.internal;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.util.concurrent.FutureCallback;
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.MoreExecutors;
+import com.hivemq.extension.sdk.api.services.publish.Publish;
+import com.hivemq.extension.sdk.api.services.publish.PublishService;
+import com.hivemq.extensions.services.publish.PublishImpl;
+import com.hivemq.extensions.services.publish.PublishServiceImpl;
+import com.hivemq.mqtt.handler.publish.PublishStatus;
+import com.hivemq.mqtt.message.mqtt5.Mqtt5UserProperties;
+import com.hivemq.mqtt.message.mqtt5.MqttUserProperty;
+import com.hivemq.mqtt.message.publish.PUBLISH;
+import com.hivemq.mqtt.message.publish.PUBLISHFactory;
+import com.hivemq.mqtt.services.PublishDistributor;
+import com.hivemq.mqtt.services.PublishDistributorImpl;
+import com.hivemq.persistence.clientqueue.ClientQueuePersistence;
+import io.hereabouts.bridge.delivery.OutboundPublish;
+import io.hereabouts.schemas.avro.Publication;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts copies into HiveMQ's client queues directly. HiveMQ's SDK offers {@code publishToClient} only, which looks for
+ * the client's subscription although the edge has found it, and stores the payload once for each copy
+ * (docs/design/bridge-throughput.md). Thread-safe.
+ */
+public final class ClientQueues {
+
+    /** What the copies of a publication have in common, its payload above all. */
+    private record Shared(Publication publication, PUBLISH message) {
+        @SuppressWarnings("ReferenceEquality") // comparing payloads would take longer than sharing them saves
+        boolean isOf(OutboundPublish copy) {
+            return publication == copy.publication();
+        }
+    }
+
+    /** The user property that travels with a message through the queue; no client may send it, and none sees it. */
+    public static final String TAG_PROPERTY = DeliveryTag.PROPERTY;
+
+    private final PublishService service;
+    private final Method message;
+    private final PublishDistributor distributor;
+    private final ClientQueuePersistence store;
+    private volatile @Nullable Shared last;
+
+    private ClientQueues(
+            PublishService service, Method message, PublishDistributor distributor, ClientQueuePersistence store) {
+        this.service = service;
+        this.message = message;
+        this.distributor = distributor;
+        this.store = store;
+    }
+
+    /** Opens HiveMQ's client queues behind this publish service. */
+    public static ClientQueues open(PublishService service) {
+        try {
+            Method message = PublishServiceImpl.class.getDeclaredMethod("publishToPUBLISH", PublishImpl.class);
+            message.setAccessible(true);
+            PublishDistributor distributor =
+                    (PublishDistributor) field(PublishServiceImpl.class, "publishDistributor", service);
+            ClientQueuePersistence store =
+                    (ClientQueuePersistence) field(PublishDistributorImpl.class, "clientQueuePersistence", distributor);
+            return new ClientQueues(service, message, distributor, store);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Cannot access HiveMQ's client queues: " + e, e);
+        }
+    }
+
+    private static Object field(Class<?> type, String name, Object of) throws ReflectiveOperationException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(of);
+    }
+
+    private PUBLISH message(Publish publish) {
+        try {
+            return (PUBLISH) message.invoke(service, publish);
+        } catch (IllegalAccessException | InvocationTargetException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Puts a copy into the queue of its client.
+     *
+     * @param property name of the user properties that say what the client calls the copy's neighborhoods
+     * @param token identifies the message in its client's delivery window
+     * @param common builds the message without these two, with the publication's QoS and with the publication id as its
+     *     last user property; only called if the last message was of another publication
+     * @return whether the client has a session; completes on the thread that writes the queue, which must not be held
+     *     up
+     */
+    public CompletableFuture<Boolean> add(OutboundPublish copy, String property, long token, Supplier<Publish> common) {
+        String note =
+                new DeliveryTag(token, copy.copy().subscriptionIdentifiers(), copy.retain(), copy.expiresAt()).text();
+        Shared shared = last;
+        if (shared == null || !shared.isOf(copy)) {
+            shared = new Shared(copy.publication(), message(common.get()));
+            last = shared;
+        }
+        CompletableFuture<Boolean> taken = new CompletableFuture<>();
+        Futures.addCallback(
+                distributor.sendMessageToSubscriber(
+                        with(shared.message(), property, copy.copy().neighborhoodIds(), note),
+                        copy.copy().client(),
+                        copy.copy().qos(),
+                        false,
+                        false,
+                        null),
+                new FutureCallback<PublishStatus>() {
+                    @Override
+                    public void onSuccess(@Nullable PublishStatus status) {
+                        taken.complete(status != PublishStatus.NOT_CONNECTED
+                                || copy.copy().qos() == 0);
+                    }
+
+                    @Override
+                    public void onFailure(Throwable e) {
+                        taken.completeExceptionally(e);
+                    }
+                },
+                MoreExecutors.directExecutor());
+        return taken;
+    }
+
+    /**
+     * Has HiveMQ look into the client's queue. By itself it does so only when a message comes into an empty queue, and
+     * when all that it has sent is acknowledged; a look that finds only expired messages may leave others behind.
+     */
+    public CompletableFuture<Void> remind(String client) {
+        // HiveMQ reads the session from its store at once, which the caller must not wait for
+        return CompletableFuture.runAsync(() -> store.publishAvailable(client));
+    }
+
+    /** The message with the same payload, the neighborhoods before its last user property, and the note after it. */
+    private static PUBLISH with(PUBLISH publish, String property, List<String> neighborhoodIds, String note) {
+        List<MqttUserProperty> common = publish.getUserProperties().asList();
+        ImmutableList.Builder<MqttUserProperty> properties = ImmutableList.builder();
+        properties.addAll(common.subList(0, common.size() - 1));
+        neighborhoodIds.forEach(id -> properties.add(new MqttUserProperty(property, id)));
+        properties.add(common.get(common.size() - 1), new MqttUserProperty(DeliveryTag.PROPERTY, note));
+        return new PUBLISHFactory.Mqtt5Builder()
+                .fromPublish(publish)
+                .withUserProperties(Mqtt5UserProperties.of(properties.build()))
+                .build();
+    }
+}

@@ -1,0 +1,34 @@
+package io.hereabouts.bridge.hivemq.internal;
+
+import com.hivemq.mqtt.event.PublishDroppedEvent;
+import com.hivemq.mqtt.handler.publish.PublishStatus;
+import com.hivemq.mqtt.message.publish.PublishWithFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+
+/**
+ * Lets HiveMQ go on when a message has expired between its queue and the client. HiveMQ leaves such a message out, but
+ * its handling of QoS never hears of that: it waits for the message to be acknowledged, and the client gets nothing any
+ * more, after a reconnect neither. One thread.
+ */
+final class ExpiredHandler extends ChannelInboundHandlerAdapter {
+
+    private final DeliveryEvents events;
+
+    ExpiredHandler(DeliveryEvents events) {
+        this.events = events;
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof PublishDroppedEvent dropped && dropped.getMessage() instanceof PublishWithFuture expired) {
+            DeliveryHandler.noteIn(expired)
+                    .flatMap(DeliveryTag::parse)
+                    .ifPresent(note ->
+                            events.expired(note.token(), expired.getQoS().getQosNumber()));
+            // HiveMQ then removes it from its queue
+            expired.getFuture().set(PublishStatus.DELIVERED);
+        }
+        ctx.fireUserEventTriggered(event);
+    }
+}

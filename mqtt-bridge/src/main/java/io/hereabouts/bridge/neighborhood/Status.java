@@ -1,0 +1,52 @@
+package io.hereabouts.bridge.neighborhood;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import java.util.List;
+
+/**
+ * The status of a neighborhood, as its clients are told.
+ *
+ * @param neighborhood whose status it is
+ * @param entities in its spatial filter
+ * @param worldVersion the version of the world that its spatial filter was made from
+ * @param missing references that the world does not have any more
+ * @param reason why it could not be resolved again; empty if it was
+ */
+@JsonPropertyOrder({"neighborhood", "state", "entities", "worldVersion", "missing", "reason"})
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+record Status(
+        @JsonSerialize(using = ToStringSerializer.class) NeighborhoodId neighborhood,
+        int entities,
+        long worldVersion,
+        List<String> missing,
+        String reason) {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    public Status {
+        missing = List.copyOf(missing);
+    }
+
+    /** {@code resolved}; {@code incomplete} if a reference is missing; {@code outdated} if resolving failed. */
+    public String getState() {
+        if (!reason.isEmpty()) {
+            return "outdated";
+        }
+        return missing.isEmpty() ? "resolved" : "incomplete";
+    }
+
+    /** As clients get it: UTF-8. */
+    byte[] json() {
+        try {
+            return JSON.writeValueAsBytes(this);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("text and numbers are JSON", e);
+        }
+    }
+}

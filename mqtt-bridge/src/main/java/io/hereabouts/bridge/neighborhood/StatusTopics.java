@@ -1,0 +1,115 @@
+package io.hereabouts.bridge.neighborhood;
+
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.SessionListener;
+import io.hereabouts.bridge.subscription.HiddenTopics;
+import io.hereabouts.bridge.subscription.PendingFilter;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionListener;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.NeighborhoodStatus;
+import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the status of neighborhoods to the clients that subscribe below {@code $hereabouts/neighborhoods/}. Owned
+ * by the edge's thread, but for {@link #subscribe} and {@link #unsubscribe}, which move there themselves.
+ */
+public final class StatusTopics implements SessionListener, SubscriptionListener {
+
+    /** Sends a status to one client. */
+    public interface Sender {
+        /** Completes with whether the broker had a subscription to deliver it by. */
+        CompletionStage<Boolean> send(String client, String topic, String neighborhoodId, byte[] json);
+    }
+
+    private final EdgeRuntime runtime;
+    private final Subscriptions subscriptions;
+    private final StatusBoard board;
+
+    public StatusTopics(EdgeRuntime runtime, Subscriptions subscriptions, Sender sender) {
+        this.runtime = runtime;
+        this.subscriptions = subscriptions;
+        this.board =
+                new StatusBoard(subscriptions.table(), (client, topic, id, json) -> sender.send(client, topic, id, json)
+                        .whenComplete((sent, failure) ->
+                                runtime.metrics().status(failure == null && sent ? "told" : "not_taken")));
+        runtime.every(EdgeRuntime.SWEEP, () -> board.retain(subscriptions.neighborhoods()));
+    }
+
+    /** Begins a subscription to status topics. */
+    public PendingFilter subscribe(String client, TopicFilter filter) {
+        return new PendingFilter(runtime.loop().submit(() -> reserve(client, filter)), Optional.of(stored -> {
+            if (stored) {
+                serve(client, filter);
+            }
+        }));
+    }
+
+    private PendingFilter.Verdict reserve(String client, TopicFilter filter) {
+        if (board.want(client, filter)) {
+            return PendingFilter.Verdict.GRANTED;
+        }
+        runtime.metrics().refused("subscribe", "many_status_filters");
+        return new PendingFilter.Verdict(
+                ReasonCode.QUOTA_EXCEEDED,
+                filter.value() + ": a client has at most " + StatusBoard.MAX_FILTERS + " topic filters below "
+                        + HiddenTopics.STATUS);
+    }
+
+    /** Ends a subscription to status topics. */
+    public void unsubscribe(String client, String topicFilter) {
+        runtime.loop().execute(() -> board.unwant(client, topicFilter));
+    }
+
+    /** Serves a topic filter that the broker has stored, and sends the present statuses. */
+    public void serve(String client, TopicFilter filter) {
+        board.stored(client, filter);
+    }
+
+    /** The topic filters that are served, by client; a copy. */
+    public Map<String, Set<TopicFilter>> served() {
+        return board.told();
+    }
+
+    /** Records the status in a resolver's answer. To be called while the request is still open. */
+    public void resolved(Resolved answer) {
+        NeighborhoodId neighborhood = subscriptions.requested(answer.getRequestId());
+        if (neighborhood != null && answer.getReasonCode() == ReasonCode.SUCCESS.code()) {
+            board.resolved(new Status(neighborhood, answer.getEntityCount(), answer.getWorldVersion(), List.of(), ""));
+        }
+    }
+
+    /** Publishes a status that a resolver reports after the world has changed. */
+    public void changed(NeighborhoodStatus status) throws UndecodableException {
+        try {
+            board.changed(new Status(
+                    NeighborhoodId.of(status.getNeighborhood()),
+                    status.getEntityCount(),
+                    status.getWorldVersion(),
+                    status.getMissing(),
+                    status.getFailure()));
+        } catch (IllegalArgumentException e) {
+            throw new UndecodableException("status: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public void subscribed(Subscription subscription, @Nullable Subscription replaced) {
+        board.subscribed(subscription);
+    }
+
+    @Override
+    public void sessionEnded(String client, long now) {
+        board.sessionEnded(client);
+    }
+}

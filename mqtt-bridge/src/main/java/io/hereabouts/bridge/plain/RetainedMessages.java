@@ -1,0 +1,128 @@
+package io.hereabouts.bridge.plain;
+
+import io.hereabouts.bridge.retained.Retained;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The retained messages on carried topics, which are about no entity, as Kafka has them; and the topics on which the
+ * broker may have something else. The broker retains by itself: at once what its own clients publish, and what comes
+ * from other edges when it comes. If two edges retain messages on one topic at the same time, they may end with
+ * different ones. Therefore each topic on which something was written is in doubt until it has been quiet for a while,
+ * and then the broker gets what Kafka says. Thread-safe; time is an argument in milliseconds since 1970.
+ */
+final class RetainedMessages {
+
+    /** Much longer than the broker takes to retain what it has, and shorter than anybody minds. */
+    private static final long QUIET_MILLIS = 1_000;
+
+    private static final long NOT_YET = Long.MAX_VALUE;
+
+    private final long maxBytes;
+    private final Map<String, Retained> last = new ConcurrentHashMap<>();
+    private final Map<String, Long> doubts = new ConcurrentHashMap<>();
+    private final AtomicLong bytes = new AtomicLong();
+
+    /** @param maxBytes of memory that {@link #hasRoom} allows */
+    public RetainedMessages(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    /** The key of the retained message on a topic; it has no entity. */
+    public static RetainedKey key(String topic) {
+        return new RetainedKey(topic, "");
+    }
+
+    /** Kafka says that this is retained. */
+    public void put(Retained next, long now) {
+        String topic = next.key().topic();
+        count(next, 1);
+        count(last.put(topic, next), -1);
+        written(topic, now);
+    }
+
+    /** Kafka says that nothing is. */
+    public void clear(String topic, long now) {
+        count(last.remove(topic), -1);
+        written(topic, now);
+    }
+
+    /**
+     * The broker has, or is about to have, a message that Kafka may never take. The topic is not touched until that is
+     * known.
+     */
+    public void writing(String topic) {
+        doubts.put(topic, NOT_YET);
+    }
+
+    /**
+     * Something was written on the topic, or could not be written: the topic is in doubt until it has been quiet for a
+     * while.
+     */
+    public void written(String topic, long now) {
+        doubts.put(topic, now + QUIET_MILLIS);
+    }
+
+    /**
+     * The topics in doubt that have been quiet up to now, each with what to tell {@link #settled} when the broker has
+     * what Kafka says.
+     */
+    public Map<String, Long> due(long now) {
+        Map<String, Long> due = new HashMap<>();
+        doubts.forEach((topic, at) -> {
+            if (at <= now) {
+                due.put(topic, at);
+            }
+        });
+        return due;
+    }
+
+    /**
+     * The broker has what Kafka says; unless something was written meanwhile, there is no doubt any more.
+     *
+     * @param at as {@link #due} has it
+     */
+    public void settled(String topic, long at) {
+        doubts.remove(topic, at);
+    }
+
+    /** What is retained, unless it has expired. */
+    public Optional<Retained> get(String topic, long now) {
+        return Optional.ofNullable(last.get(topic)).filter(retained -> retained.expiresAt() > now);
+    }
+
+    /** Frees the memory of those that have expired, as the broker does. */
+    public void expire(long now) {
+        last.values().removeIf(retained -> {
+            boolean expired = retained.expiresAt() <= now;
+            count(expired ? retained : null, -1);
+            return expired;
+        });
+    }
+
+    /** Whether there is memory to retain a record of this length. */
+    public boolean hasRoom(String topic, int framed) {
+        Retained before = last.get(topic);
+        return bytes.get() - (before == null ? 0 : size(before)) + Retained.bytes(key(topic), framed) <= maxBytes;
+    }
+
+    /** About how much memory they take. */
+    public long bytes() {
+        return bytes.get();
+    }
+
+    private void count(@Nullable Retained retained, int sign) {
+        if (retained != null) {
+            bytes.addAndGet(sign * size(retained));
+        }
+    }
+
+    private static long size(Retained retained) {
+        return Retained.bytes(retained.key(), retained.framed().length);
+    }
+}

@@ -1,0 +1,149 @@
+package io.hereabouts.bridge.publish;
+
+import io.hereabouts.bridge.runtime.EdgeProducer;
+import io.hereabouts.bridge.runtime.EdgeProducers;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.schemas.kafka.Generation;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.RerouteHeader;
+import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+
+/**
+ * Writes publications to Kafka, to one generation at a time. Those of one entity are written in the order in which they
+ * are handed in. Nobody waits for publications of QoS 0, so those on their way are bounded in bytes. Thread-safe; never
+ * blocks.
+ */
+public final class PublicationWriter {
+
+    static final Then NOTHING = (by, at, done) -> done.complete(null);
+
+    private final EdgeProducer producer;
+    private final EdgeProducer qos2Producer;
+    private final Qos0BufferLimit qos0;
+    private volatile Target target;
+
+    /** Publications of a generation, and how many are on their way to it. */
+    private static final class Target {
+        final String topic;
+        final Generation generation;
+        final AtomicLong underway = new AtomicLong();
+        final CompletableFuture<Void> settled = new CompletableFuture<>();
+        volatile boolean left;
+
+        Target(TopicCatalogue topics) {
+            this.topic = topics.publications();
+            this.generation = topics.generation();
+        }
+
+        void ended() {
+            if (underway.decrementAndGet() == 0 && left) {
+                settled.complete(null);
+            }
+        }
+    }
+
+    /** Writes to this generation for now. */
+    public PublicationWriter(EdgeProducers producers, TopicCatalogue topics, long qos0Bytes) {
+        this.producer = producers.publications();
+        this.qos2Producer = producers.qos2();
+        this.target = new Target(topics);
+        this.qos0 = new Qos0BufferLimit(qos0Bytes);
+    }
+
+    /** Runs another write of QoS 0 within the same buffer limit; fails at once if so many bytes exceed it. */
+    public CompletableFuture<Void> withinQos0Limit(int bytes, Supplier<CompletableFuture<Void>> write) {
+        return qos0.in(bytes, write);
+    }
+
+    /** The generation that publications go to. */
+    public Generation generation() {
+        return target.generation;
+    }
+
+    /**
+     * From now on publications go to another generation. For one thread.
+     *
+     * @return done when Kafka has, or has refused, all that was handed in before
+     */
+    public CompletableFuture<Void> switchTo(TopicCatalogue topics) {
+        Target before = target;
+        before.underway.incrementAndGet();
+        target = new Target(topics);
+        before.left = true;
+        before.ended();
+        return before.settled;
+    }
+
+    /**
+     * Begins a write to the present target. The write is counted before the target is looked at again, so that
+     * {@link #switchTo} waits for every write that still goes to the old one.
+     */
+    private Target begin() {
+        while (true) {
+            Target now = target;
+            now.underway.incrementAndGet();
+            if (now == target) {
+                return now;
+            }
+            now.ended();
+        }
+    }
+
+    /** Waits until one more Kafka topic can be written to; false if it cannot yet. For a thread that can wait. */
+    public boolean learn(String topic) throws InterruptedException {
+        return producer.learn(topic) && qos2Producer.learn(topic);
+    }
+
+    /** Another record that has to be in Kafka before the write is complete; written once the publication is there. */
+    public interface Then {
+        /**
+         * @param by the producer of the publication, in whose callback this is called
+         * @param at where the publication is
+         * @param done to be completed
+         */
+        void stored(EdgeProducer by, SourcePosition at, CompletableFuture<Void> done);
+    }
+
+    /**
+     * Sends a publication to the router again, for another member of a shared subscription. Above QoS 0 it is retried
+     * until Kafka has it.
+     */
+    public CompletableFuture<Void> reroute(int qos, EntityId entity, byte[] publication, RerouteHeader header) {
+        List<Header> headers = List.of(new RecordHeader(RerouteHeader.HEADER, header.bytes()));
+        return qos == 0
+                ? qos0.in(publication.length, () -> write(producer, entity, publication, headers, NOTHING))
+                : write(qos2Producer, entity, publication, headers, NOTHING);
+    }
+
+    /** Writes a publication as {@link Publishing#write} describes, and another record after it. */
+    public CompletableFuture<Void> write(int qos, EntityId entity, byte[] publication, Then then) {
+        return qos == 0
+                ? qos0.in(publication.length, () -> write(producer, entity, publication, List.of(), then))
+                : write(qos == 1 ? producer : qos2Producer, entity, publication, List.of(), then);
+    }
+
+    private CompletableFuture<Void> write(
+            EdgeProducer by, EntityId entity, byte[] publication, List<Header> headers, Then then) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        byte[] key = entity.bytes();
+        Target to = begin();
+        int partition = Partitions.partitionOf(key, to.generation.partitions());
+        by.send(new ProducerRecord<>(to.topic, partition, key, publication, headers), (offset, failure) -> {
+            to.ended();
+            if (failure == null) {
+                then.stored(by, new SourcePosition(to.generation.number(), offset), done);
+            } else {
+                done.completeExceptionally(failure);
+            }
+        });
+        return done;
+    }
+}

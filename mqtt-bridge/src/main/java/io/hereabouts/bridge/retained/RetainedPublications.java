@@ -1,0 +1,75 @@
+package io.hereabouts.bridge.retained;
+
+import io.hereabouts.bridge.delivery.ClientDeliveries;
+import io.hereabouts.bridge.delivery.DeliveryInterceptor;
+import io.hereabouts.bridge.delivery.DeliveryProgress;
+import io.hereabouts.bridge.publish.PublicationWriter;
+import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.runtime.EdgeProducers;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionListener;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.schemas.kafka.Generations;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Retains the last publication of each topic name and entity, and delivers it to new subscriptions and to those whose
+ * neighborhood the entity enters. Owned by the edge's thread once started.
+ */
+public final class RetainedPublications implements SubscriptionListener, DeliveryInterceptor {
+
+    private final EdgeRuntime runtime;
+    private final Supplier<Generations> generations;
+    private final RetainedWriter writer;
+    private final RetainedReader reader;
+    private final RetainedDeliveries deliveries;
+
+    /** Returns when all that is retained has been read. */
+    public RetainedPublications(
+            EdgeRuntime runtime,
+            EdgeProducers producers,
+            PublicationWriter publications,
+            Supplier<Generations> generations,
+            Subscriptions subscriptions,
+            ClientDeliveries queues) {
+        RetainedTable table = new RetainedTable(runtime.config().publish().retainedBytes());
+        this.runtime = runtime;
+        this.generations = generations;
+        this.writer = new RetainedWriter(
+                publications,
+                producers.publications(),
+                runtime.config().topics().retained(),
+                table);
+        this.reader = RetainedReader.load(runtime, table, writer, generations);
+        this.deliveries = new RetainedDeliveries(subscriptions.table(), table, queues, reader);
+        runtime.every(EdgeRuntime.SWEEP, () -> deliveries.measure(subscriptions.neighborhoods()));
+        runtime.gauge("hereabouts.edge.retained", table::size);
+        runtime.gauge("hereabouts.edge.retained.bytes", table::bytes);
+    }
+
+    /** Where publications with RETAIN are written. Thread-safe. */
+    public Publishing.RetainedSink sink() {
+        return writer;
+    }
+
+    /** Follows the Kafka topic. A retained publication is delivered only when all that was routed before it has been. */
+    public void start(DeliveryProgress progress) {
+        reader.start(runtime.own(new RoutingWatermark(runtime, progress, generations.get())), deliveries);
+    }
+
+    @Override
+    public void subscribed(Subscription subscription, @Nullable Subscription replaced) {
+        // a shared subscription is sent nothing that is retained (MQTT 5.0 §3.3.1.3)
+        if (!subscription.isShared()) {
+            deliveries.subscribed(subscription, replaced);
+        }
+    }
+
+    @Override
+    public List<Long> intercept(Routed routed, List<Long> handles, long now) {
+        return deliveries.intercept(routed, handles);
+    }
+}

@@ -1,0 +1,175 @@
+package io.hereabouts.bridge.retained;
+
+import io.hereabouts.bridge.neighborhood.MembershipCache;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.kafka.TopicReader;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the Kafka topic of retained publications and, once there are some, the members of the neighborhoods that this
+ * edge has subscriptions to. For a new subscription it reads both up to where they ended when the subscription came,
+ * then passes the candidates to the edge's thread. All of this is done on a thread of its own, so that nobody waits for
+ * it.
+ */
+final class RetainedReader implements RetainedDeliveries.Requests {
+
+    private static final Duration IDLE = Duration.ofSeconds(1);
+    private static final Duration WAITING = Duration.ofMillis(50);
+    private static final long SWEEP_MILLIS = 60_000;
+
+    /** Time that a record of {@code retained} may take in addition to the publish timeout of its publication. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    /** Candidates for one task of the edge's thread: between tasks it does other things. */
+    private static final int BATCH = 200;
+
+    /** New subscriptions, up to the one with this number, that wait until these end offsets have been read. */
+    private record Barrier(long since, Map<TopicPartition, Long> ends) {}
+
+    private final EdgeRuntime runtime;
+    private final TopicReader reader;
+    private final RetainedTable table;
+    private final RetainedWriter writer;
+    private final Supplier<Generations> generations;
+    private final MembershipCache members;
+    private final RetainedLog log;
+    private final RetainedFeed feed;
+    private final Queue<RetainedRequest> requests = new ConcurrentLinkedQueue<>();
+    private @Nullable Barrier barrier;
+    private long sweepAt;
+    private volatile Set<NeighborhoodId> followed = Set.of();
+    private volatile boolean idle;
+
+    private RetainedReader(
+            EdgeRuntime runtime,
+            TopicReader reader,
+            RetainedTable table,
+            RetainedWriter writer,
+            Supplier<Generations> generations) {
+        this.runtime = runtime;
+        this.reader = reader;
+        this.table = table;
+        this.writer = writer;
+        this.generations = generations;
+        this.members = new MembershipCache(reader, runtime.config().topics(), generations);
+        this.log = new RetainedLog(table, () -> runtime.metrics().ignored("undecodable"));
+        this.feed = new RetainedFeed(
+                table,
+                members,
+                runtime.config().timing().publishTimeout().plus(GRACE).toMillis());
+    }
+
+    /** Reads the Kafka topic of retained publications to its end. */
+    static RetainedReader load(
+            EdgeRuntime runtime, RetainedTable table, RetainedWriter writer, Supplier<Generations> generations) {
+        TopicReader reader =
+                runtime.own(TopicReader.open(runtime.config().kafka().committedConsumer(runtime.clientId("retained"))));
+        RetainedReader loaded = new RetainedReader(runtime, reader, table, writer, generations);
+        reader.assign(runtime.config().topics().retained()).readToEnd(record -> loaded.log.apply(record, loaded.feed));
+        table.expire(runtime.now());
+        return loaded;
+    }
+
+    /** @param deliveries called on the edge's thread */
+    void start(RoutingWatermark watermark, RetainedDeliveries deliveries) {
+        runtime.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries)));
+    }
+
+    @Override
+    public void subscribed(RetainedRequest request) {
+        requests.add(request);
+        if (idle) {
+            reader.consumer().wakeup();
+        }
+    }
+
+    @Override
+    public void follow(Set<NeighborhoodId> neighborhoods) {
+        followed = Set.copyOf(neighborhoods);
+    }
+
+    private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries) throws InterruptedException {
+        // set first: whoever subscribes from now on sees it and wakes this thread
+        idle = barrier == null && !feed.isWaiting();
+        for (RetainedRequest next = requests.poll(); next != null; next = requests.poll()) {
+            feed.subscribed(next, runtime.now());
+        }
+        members.follow(wanted());
+        if (barrier == null && feed.hasFresh()) {
+            barrier = new Barrier(feed.lastFresh(), reader.endOffsets());
+        }
+        List<ConsumerRecord<byte[], byte[]>> records =
+                reader.poll(barrier != null || feed.isWaiting() ? WAITING : IDLE);
+        idle = false;
+        records.forEach(record -> apply(record, deliveries));
+        log.writeAgain(writer);
+        long now = runtime.now();
+        if (barrier != null && reader.hasReached(barrier.ends())) {
+            feed.serve(barrier.since(), now);
+            barrier = null;
+        }
+        feed.tick(now);
+        if (now >= sweepAt) {
+            sweepAt = now + SWEEP_MILLIS;
+            table.expire(now);
+        }
+        if (feed.isWaiting()) {
+            watermark.look(generations.get());
+            deliver(
+                    feed.due(
+                            retained -> watermark.isReached(
+                                    retained.position(), retained.key().entity()),
+                            now),
+                    deliveries);
+        }
+    }
+
+    /** The neighborhoods whose members are needed. They do not change while subscriptions wait at the barrier. */
+    private Set<NeighborhoodId> wanted() {
+        if (barrier != null) {
+            return members.neighborhoods();
+        }
+        Set<NeighborhoodId> wanted = new HashSet<>();
+        if (!table.isEmpty()) {
+            wanted.addAll(followed);
+            wanted.addAll(feed.neighborhoods());
+            wanted.remove(NeighborhoodId.EVERYWHERE);
+        }
+        return wanted;
+    }
+
+    private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries) {
+        if (record.topic().equals(runtime.config().topics().retained())) {
+            log.apply(record, feed);
+            return;
+        }
+        members.apply(record).ifPresent(change -> {
+            if (!change.left().isEmpty()) {
+                runtime.loop().execute(() -> deliveries.left(change.neighborhood(), change.left()));
+            }
+            if (!change.entered().isEmpty()) {
+                feed.entered(change.neighborhood(), change.entered(), runtime.now());
+            }
+        });
+    }
+
+    private void deliver(List<RetainedCandidate> due, RetainedDeliveries deliveries) {
+        for (int i = 0; i < due.size(); i += BATCH) {
+            List<RetainedCandidate> batch = due.subList(i, Math.min(due.size(), i + BATCH));
+            runtime.loop().execute(() -> deliveries.handOut(batch, runtime.now()));
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.hereabouts.bridge.retained;
+
+import io.hereabouts.bridge.publish.PublicationWriter;
+import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.runtime.EdgeProducer;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.record.Framing;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.InvalidOffsetException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes publications that are to be retained: first to {@code publications}, because only then their position in the
+ * order of all edges is known, then to {@code retained} with that position. They may be acknowledged when both records
+ * are in Kafka. Thread-safe; never blocks.
+ */
+final class RetainedWriter implements Publishing.RetainedSink {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RetainedWriter.class);
+
+    private final PublicationWriter publications;
+    private final EdgeProducer producer;
+    private final String topic;
+    private final int partitions;
+    private final RetainedTable table;
+
+    /**
+     * @param producer for what has to be written again
+     * @param topic {@code retained}
+     * @param table where memory is reserved for what is on its way
+     */
+    public RetainedWriter(PublicationWriter publications, EdgeProducer producer, String topic, RetainedTable table) {
+        this.publications = publications;
+        this.producer = producer;
+        this.topic = topic;
+        this.partitions = producer.partitionsOf(topic);
+        this.table = table;
+    }
+
+    @Override
+    public boolean canRetain(RetainedKey key, int framed) {
+        return table.hasRoom(key, framed);
+    }
+
+    /**
+     * Completes when Kafka has the publication and the record about it in {@code retained}.
+     */
+    @Override
+    public CompletableFuture<Void> write(int qos, EntityId entity, Publication message) {
+        byte[] publication = Framing.encode(message);
+        boolean clears = !message.getPayload().hasRemaining();
+        RetainedKey key = new RetainedKey(message.getTopic(), entity.value());
+        long bytes = clears ? 0 : Retained.bytes(key, publication.length);
+        table.reserve(bytes);
+        return publications
+                .write(qos, entity, publication, (by, at, done) -> {
+                    if (at.offset() < 0) {
+                        done.completeExceptionally(
+                                new InvalidOffsetException("Kafka does not say where the publication is"));
+                        return;
+                    }
+                    by.send(record(key, at, clears ? null : publication), (offset, failure) -> {
+                        if (failure == null) {
+                            done.complete(null);
+                        } else {
+                            done.completeExceptionally(failure);
+                        }
+                    });
+                })
+                .whenComplete((ok, failure) -> table.reserve(-bytes));
+    }
+
+    /**
+     * Writes again what stands under a key, because something older was written after it.
+     *
+     * @param publication null if nothing is retained
+     */
+    void writeAgain(RetainedKey key, SourcePosition at, byte @Nullable [] publication) {
+        producer.send(record(key, at, publication), (offset, failure) -> {
+            if (failure != null) {
+                LOG.warn(
+                        "{} has an older publication than it should, until an edge starts: {}",
+                        topic,
+                        failure.toString());
+            }
+        });
+    }
+
+    private ProducerRecord<byte[], byte[]> record(RetainedKey key, SourcePosition at, byte @Nullable [] value) {
+        byte[] bytes = key.bytes();
+        return new ProducerRecord<>(topic, Partitions.partitionOf(bytes, partitions), null, bytes, value, at.headers());
+    }
+}

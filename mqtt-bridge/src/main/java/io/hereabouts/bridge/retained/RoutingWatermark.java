@@ -1,0 +1,127 @@
+package io.hereabouts.bridge.retained;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.delivery.DeliveryProgress;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.schemas.kafka.Generation;
+import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out up to where publications have been routed and have reached this edge. A router commits an offset only when
+ * Kafka has all deliveries of what comes before it. So once this edge has read its Kafka topic to where it ended after
+ * such a commit, nothing new can come from before the committed offset. A delivery that has come shows the same,
+ * sooner. For one thread.
+ */
+final class RoutingWatermark implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RoutingWatermark.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private record Source(int generation, int partition) {}
+
+    private final Admin admin;
+    private final TopicCatalogue topics;
+    private final TopicPartition deliveries;
+    private final DeliveryProgress progress;
+    private Map<Source, Long> reached = Map.of();
+    private Map<Source, Long> committed = Map.of();
+    private int committedIn;
+    private long end = -1;
+    private int reachedGeneration;
+    private Generations generations;
+
+    RoutingWatermark(EdgeRuntime runtime, DeliveryProgress progress, Generations generations) {
+        EdgeConfig config = runtime.config();
+        this.admin = Admin.create(config.kafka().base(runtime.clientId("watermark")));
+        this.topics = config.topics();
+        this.deliveries = new TopicPartition(topics.deliveries(config.edge()), 0);
+        this.progress = progress;
+        this.generations = generations;
+    }
+
+    /** Looks how far routing has come; waits for Kafka's answer, some seconds at most. */
+    void look(Generations now) throws InterruptedException {
+        generations = now;
+        if (end >= 0 && !progress.hasRead(end)) {
+            return;
+        }
+        if (end >= 0) {
+            reached();
+        }
+        try {
+            // in this order: what was routed before the commit is before the end
+            Map<Source, Long> next = new HashMap<>();
+            for (Generation generation : now.all()) {
+                committed(generation, next);
+            }
+            ListOffsetsResultInfo last = admin.listOffsets(Map.of(deliveries, OffsetSpec.latest()))
+                    .partitionResult(deliveries)
+                    .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            committed = next;
+            committedIn = now.current().number();
+            end = last.offset();
+            if (progress.hasRead(end)) {
+                reached();
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("how far publications are routed is not known now: {}", e.toString());
+        }
+    }
+
+    private void reached() {
+        reached = committed;
+        reachedGeneration = committedIn;
+    }
+
+    private void committed(Generation generation, Map<Source, Long> into)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        TopicCatalogue of = topics.at(generation);
+        Map<TopicPartition, OffsetAndMetadata> all = admin.listConsumerGroupOffsets(of.routerGroup())
+                .partitionsToOffsetAndMetadata()
+                .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        all.forEach((partition, offset) -> {
+            if (offset != null && partition.topic().equals(of.publications())) {
+                into.put(new Source(generation.number(), partition.partition()), offset.offset());
+            }
+        });
+    }
+
+    /** Whether all publications about the entity, up to this position, have reached this edge if they concern it. */
+    boolean isReached(SourcePosition position, String entity) {
+        if (position.generation() < reachedGeneration) {
+            // routers go on with the next generation when they have done with this one
+            return true;
+        }
+        for (Generation generation : generations.all()) {
+            if (generation.number() == position.generation()) {
+                int partition =
+                        Partitions.partitionOf(entity.getBytes(StandardCharsets.UTF_8), generation.partitions());
+                return progress.isPast(generation.number(), partition, position.offset())
+                        || reached.getOrDefault(new Source(generation.number(), partition), 0L) > position.offset();
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ofSeconds(1));
+    }
+}

@@ -1,0 +1,91 @@
+package io.hereabouts.bridge.runtime;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a compacted Kafka topic should hold under the keys of this edge. The last value of a key is sent again until
+ * Kafka has it; an older one never overtakes it. Owned by the thread behind {@code owner}.
+ */
+public final class CompactedTopicWriter {
+
+    private static final class Wanted {
+        byte @Nullable [] value;
+        int partition;
+        long version;
+        boolean underway;
+        List<Runnable> stored = new ArrayList<>(1);
+    }
+
+    private final EdgeProducer producer;
+    private final String topic;
+    private final Executor owner;
+    private final Map<ByteBuffer, Wanted> wanted = new HashMap<>();
+
+    public CompactedTopicWriter(EdgeProducer producer, String topic, Executor owner) {
+        this.producer = producer;
+        this.topic = topic;
+        this.owner = owner;
+    }
+
+    /**
+     * The key is to have this value.
+     *
+     * @param value null removes the key
+     * @param stored run by the owner once Kafka has this value or a later one
+     */
+    public void put(int partition, byte[] key, byte @Nullable [] value, Runnable stored) {
+        Wanted entry = wanted.computeIfAbsent(ByteBuffer.wrap(key), k -> new Wanted());
+        entry.value = value;
+        entry.partition = partition;
+        entry.version++;
+        entry.stored.add(stored);
+        send(key, entry);
+    }
+
+    /** Sends nothing for the key any more, whatever it has in Kafka; what is on its way may still arrive. */
+    public void forget(byte[] key) {
+        wanted.remove(ByteBuffer.wrap(key));
+    }
+
+    /** Sends again what has failed. */
+    public void retry() {
+        for (Map.Entry<ByteBuffer, Wanted> entry : List.copyOf(wanted.entrySet())) {
+            if (!entry.getValue().underway) {
+                send(entry.getKey().array(), entry.getValue());
+            }
+        }
+    }
+
+    /** How many keys have a value that Kafka has not taken yet. */
+    public int unstored() {
+        return wanted.size();
+    }
+
+    private void send(byte[] key, Wanted entry) {
+        long version = entry.version;
+        entry.underway = true;
+        producer.send(
+                new ProducerRecord<>(topic, entry.partition, key, entry.value),
+                (offset, failure) -> owner.execute(() -> finished(key, entry, version, failure == null)));
+    }
+
+    private void finished(byte[] key, Wanted entry, long version, boolean success) {
+        if (entry.version != version || !entry.equals(wanted.get(ByteBuffer.wrap(key)))) {
+            return;
+        }
+        entry.underway = false;
+        if (success) {
+            wanted.remove(ByteBuffer.wrap(key));
+            List<Runnable> stored = entry.stored;
+            entry.stored = new ArrayList<>();
+            stored.forEach(Runnable::run);
+        }
+    }
+}

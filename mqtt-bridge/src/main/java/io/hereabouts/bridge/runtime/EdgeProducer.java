@@ -1,0 +1,157 @@
+package io.hereabouts.bridge.runtime;
+
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A producer that never blocks, because it is called from the broker's threads. It fetches all metadata that it needs
+ * when it is opened, and keeps it; if its buffer is full, a record fails at once. Idempotent, so that what one caller
+ * sends to one partition arrives in that order. Thread-safe.
+ */
+public final class EdgeProducer implements AutoCloseable {
+
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration NEVER_GIVES_UP = Duration.ofMillis(Integer.MAX_VALUE);
+    private static final long NEVER_IDLE_MILLIS = TimeUnit.DAYS.toMillis(3650);
+
+    private final KafkaProducer<byte[], byte[]> producer;
+    private final KafkaHealth health;
+
+    private EdgeProducer(KafkaProducer<byte[], byte[]> producer, KafkaHealth health) {
+        this.producer = producer;
+        this.health = health;
+    }
+
+    /**
+     * Connects and waits until the topics are known.
+     *
+     * @param timeout after which a record that Kafka has not acknowledged has failed
+     * @param topics all that will be written to
+     */
+    static EdgeProducer open(
+            KafkaConnection kafka, String clientId, Duration timeout, List<String> topics, KafkaHealth health) {
+        Map<String, Object> settings = kafka.producer(clientId);
+        int timeoutMillis = Math.toIntExact(timeout.toMillis());
+        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, timeoutMillis);
+        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, Math.max(1, Math.min(timeoutMillis / 2, 30_000)));
+        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0);
+        settings.put(ProducerConfig.METADATA_MAX_IDLE_CONFIG, NEVER_IDLE_MILLIS);
+        // By default the client forgets all topics as soon as no broker answers. Then a record would fail at once, not
+        // after the timeout, and one of QoS 2 for good, although nothing but storing it can release its PUBREC.
+        settings.put(CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG, "none");
+        EdgeProducer opened = new EdgeProducer(new KafkaProducer<>(settings), health);
+        try {
+            for (String topic : topics) {
+                opened.awaitMetadata(topic);
+            }
+            return opened;
+        } catch (RuntimeException | InterruptedException e) {
+            opened.close();
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new IllegalStateException("Kafka topics cannot be written to: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * As {@link #open}, but a record that Kafka has not acknowledged is sent again until this is closed. Its results do
+     * not count as Kafka's health, because a record that Kafka takes at last does not show that Kafka answers in time.
+     */
+    public static EdgeProducer openWithoutTimeout(KafkaConnection kafka, String clientId, List<String> topics) {
+        return open(kafka, clientId, NEVER_GIVES_UP, topics, new KafkaHealth());
+    }
+
+    /** How many partitions the topic has; only for topics named at opening. */
+    public int partitionsOf(String topic) {
+        return producer.partitionsFor(topic).size();
+    }
+
+    /** Told once what became of a record, by a thread of the producer or by the one that sent it. */
+    public interface Acknowledged {
+        /**
+         * @param offset of the record; negative if Kafka has it but does not say where
+         * @param failure null if Kafka has it
+         */
+        void acknowledged(long offset, @Nullable Exception failure);
+    }
+
+    /** Sends a record; completes, on a thread of the producer or on this one, when Kafka has it or has failed. */
+    public CompletableFuture<Void> send(String topic, int partition, byte[] key, byte @Nullable [] value) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        send(new ProducerRecord<>(topic, partition, key, value), (offset, failure) -> {
+            if (failure == null) {
+                done.complete(null);
+            } else {
+                done.completeExceptionally(failure);
+            }
+        });
+        return done;
+    }
+
+    /** Sends a record, and reports its offset, too. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback says it all
+    public void send(ProducerRecord<byte[], byte[]> record, Acknowledged done) {
+        try {
+            producer.send(record, (metadata, failure) -> {
+                if (failure == null) {
+                    health.succeeded();
+                } else {
+                    health.failed(failure);
+                }
+                done.acknowledged(metadata != null && metadata.hasOffset() ? metadata.offset() : -1, failure);
+            });
+        } catch (KafkaException | IllegalStateException e) {
+            done.acknowledged(-1, e);
+        }
+    }
+
+    /**
+     * Waits until one more topic can be written to; false if Kafka does not say where it is. For a thread that can
+     * wait.
+     */
+    public boolean learn(String topic) throws InterruptedException {
+        try {
+            awaitMetadata(topic);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+
+    private void awaitMetadata(String topic) throws InterruptedException {
+        long end = System.nanoTime() + OPEN_TIMEOUT.toNanos();
+        while (true) {
+            try {
+                producer.partitionsFor(topic);
+                return;
+            } catch (TimeoutException e) {
+                if (System.nanoTime() - end > 0) {
+                    throw e;
+                }
+                TimeUnit.MILLISECONDS.sleep(20);
+            }
+        }
+    }
+
+    /** Sends nothing more, not even what waits: all of it fails. */
+    public void abandon() {
+        producer.close(Duration.ZERO);
+    }
+
+    @Override
+    public void close() {
+        producer.close(Duration.ofSeconds(5));
+    }
+}

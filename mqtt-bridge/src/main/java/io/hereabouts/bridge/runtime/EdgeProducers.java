@@ -1,0 +1,45 @@
+package io.hereabouts.bridge.runtime;
+
+import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The Kafka producers of an edge. There are several, so that what the edge records of its clients does not wait behind
+ * their publications.
+ *
+ * @param publications gives up after {@code edge.publish-timeout}
+ * @param qos2 never gives up, because a QoS 2 PUBLISH can no longer be refused once it was accepted
+ * @param control for what the edge records of itself and of its clients
+ * @param kafkaDown whether Kafka is known not to answer {@code publications} and {@code control}
+ */
+public record EdgeProducers(
+        EdgeProducer publications, EdgeProducer qos2, EdgeProducer control, BooleanSupplier kafkaDown) {
+
+    /** @throws IllegalStateException if Kafka does not answer */
+    public static EdgeProducers open(EdgeRuntime runtime, Generations generations) {
+        KafkaConnection kafka = runtime.config().kafka();
+        TopicCatalogue topics = runtime.config().topics();
+        Duration timeout = runtime.config().timing().publishTimeout();
+        List<String> published = List.of(
+                topics.at(generations.published()).publications(),
+                topics.retained(),
+                topics.messages(),
+                topics.retainedMessages());
+        List<String> control =
+                List.of(topics.interests(), topics.subscriptions(), topics.wills(), topics.sessions(), topics.edges());
+        KafkaHealth health = new KafkaHealth();
+        runtime.checkReadiness(() -> health.isDown()
+                ? Optional.of("Kafka does not answer: publications with an entity are refused")
+                : Optional.empty());
+        return new EdgeProducers(
+                runtime.own(EdgeProducer.open(kafka, runtime.clientId("publications"), timeout, published, health)),
+                runtime.own(EdgeProducer.openWithoutTimeout(kafka, runtime.clientId("publications-qos-2"), published)),
+                runtime.own(EdgeProducer.open(kafka, runtime.clientId("control"), timeout, control, health)),
+                health::isDown);
+    }
+}

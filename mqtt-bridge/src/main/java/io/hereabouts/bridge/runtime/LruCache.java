@@ -1,0 +1,47 @@
+package io.hereabouts.bridge.runtime;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.ToIntBiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bounded map that forgets what was used longest ago. It is for keys that clients choose, who could otherwise fill
+ * the memory with long names. Owned by one thread.
+ */
+public final class LruCache<K, V> {
+
+    private final long bound;
+    private final ToIntBiFunction<K, V> weight;
+    private final Map<K, V> entries = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+    private long total;
+
+    /**
+     * @param weight of an entry, at least 1; all entries together weigh at most {@code bound}, not counting the newest
+     *     one
+     */
+    public LruCache(long bound, ToIntBiFunction<K, V> weight) {
+        this.bound = bound;
+        this.weight = weight;
+    }
+
+    public void put(K key, V value) {
+        V before = entries.put(key, value);
+        total += weight.applyAsInt(key, value) - (before == null ? 0 : weight.applyAsInt(key, before));
+        Iterator<Map.Entry<K, V>> eldest = entries.entrySet().iterator();
+        while (total > bound && entries.size() > 1) {
+            Map.Entry<K, V> entry = eldest.next();
+            total -= weight.applyAsInt(entry.getKey(), entry.getValue());
+            eldest.remove();
+        }
+    }
+
+    public @Nullable V get(K key) {
+        return entries.get(key);
+    }
+
+    public boolean isEmpty() {
+        return entries.isEmpty();
+    }
+}

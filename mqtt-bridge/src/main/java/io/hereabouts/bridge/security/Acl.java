@@ -1,0 +1,116 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.topic.TopicFilter;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What one client may do: whatever one of its grants covers, and nothing else. Immutable; equal if the grants are
+ * equal.
+ */
+public final class Acl {
+
+    record Publish(List<TopicFilter> topics, PublishScope about) {
+        Publish {
+            topics = List.copyOf(topics);
+        }
+
+        private String canonical() {
+            return Canonical.text("publish", Stream.of(text(topics), about.canonical()));
+        }
+    }
+
+    record Subscribe(List<TopicFilter> topics, SubscribeScope within) {
+        Subscribe {
+            topics = List.copyOf(topics);
+        }
+
+        private String canonical() {
+            return Canonical.text("subscribe", Stream.of(text(topics), within.canonical()));
+        }
+    }
+
+    private final List<Publish> publishing;
+    private final List<Subscribe> subscribing;
+
+    Acl(List<Publish> publishing, List<Subscribe> subscribing) {
+        this.publishing = List.copyOf(publishing);
+        this.subscribing = List.copyOf(subscribing);
+    }
+
+    /**
+     * Whether the client may publish.
+     *
+     * @param topic a valid topic name, as subscribers will see it
+     * @param entity that the publication is about
+     */
+    public boolean mayPublish(String topic, Optional<EntityId> entity, EntityLookup places) {
+        for (Publish right : publishing) {
+            if (right.topics().stream().anyMatch(filter -> filter.matches(topic))
+                    && right.about().covers(entity, places)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether the client may subscribe.
+     *
+     * @param topicFilter without {@code $share/group/}
+     * @param neighborhood empty for a plain subscription
+     */
+    public boolean maySubscribe(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood) {
+        for (Subscribe right : subscribing) {
+            if (right.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter))
+                    && right.within().covers(neighborhood)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Identifies a user with these rights, also in later runs of the edge: SHA-256 in hex digits. It does not depend on
+     * the order of grants in the security file or on the names of roles.
+     *
+     * @param user empty for an anonymous one
+     */
+    public String digest(Optional<String> user) {
+        String text = Canonical.text(
+                "session",
+                Stream.of(
+                        Canonical.text("user", user.stream()),
+                        Canonical.text("publishing", publishing.stream().map(Publish::canonical)),
+                        Canonical.text("subscribing", subscribing.stream().map(Subscribe::canonical))));
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    private static String text(List<TopicFilter> topics) {
+        return Canonical.text("topics", topics.stream().map(TopicFilter::value));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Acl rights
+                && publishing.equals(rights.publishing)
+                && subscribing.equals(rights.subscribing);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * publishing.hashCode() + subscribing.hashCode();
+    }
+}

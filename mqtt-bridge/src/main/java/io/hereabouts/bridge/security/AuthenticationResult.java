@@ -1,0 +1,20 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.schemas.mqtt.ReasonCode;
+
+/** What becomes of a CONNECT. */
+public sealed interface AuthenticationResult permits AuthenticationResult.Admitted, AuthenticationResult.Denied {
+
+    /** It may go on, with these rights. */
+    record Admitted(Admission admission, Acl rights) implements AuthenticationResult {}
+
+    /**
+     * It may not.
+     *
+     * @param reason tag of the counter
+     * @param code of the CONNACK
+     * @param text for the client: it does not say whether there is such a user
+     * @param detail for the operator
+     */
+    record Denied(String reason, ReasonCode code, String text, String detail) implements AuthenticationResult {}
+}

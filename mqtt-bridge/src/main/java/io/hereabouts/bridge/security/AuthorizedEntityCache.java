@@ -1,0 +1,149 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.bridge.neighborhood.MembershipCache;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.ops.Started;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What authorization needs to know of entities: which exist, their categories, and the members of the neighborhoods
+ * that the security file names. Each is read only once a setting or the file needs it, because a large world takes much
+ * memory. The members have a reader of their own, so that new subscriptions never delay a revocation. Thread-safe.
+ */
+final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AuthorizedEntityCache.class);
+
+    private final EdgeRuntime runtime;
+    private final Supplier<Generations> generations;
+    private final Started followers = new Started();
+
+    /** Loads entities for a changed security file: that may take long, and the file may change again meanwhile. */
+    private final ScheduledExecutorService loader = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "hereabouts-access-entities");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private volatile @Nullable EntityReader entities;
+    private volatile @Nullable MembershipCache members;
+    private volatile Set<NeighborhoodId> wanted = Set.of();
+
+    /** The last {@link #wanted} that was not empty, because a consumer cannot poll without partitions. */
+    private volatile Set<NeighborhoodId> followed = Set.of();
+
+    private boolean closed;
+
+    AuthorizedEntityCache(EdgeRuntime runtime, Supplier<Generations> generations) {
+        this.runtime = runtime;
+        this.generations = generations;
+    }
+
+    /** Loads the entities now if they are needed, and later when a changed security file needs their categories. */
+    void load(BooleanSupplier needsCategories) {
+        loadIfNeeded(needsCategories.getAsBoolean());
+        runtime.config().mqtt().security().ifPresent(settings -> {
+            long millis = settings.reload().toMillis();
+            var unused = loader.scheduleWithFixedDelay(
+                    () -> {
+                        try {
+                            loadIfNeeded(needsCategories.getAsBoolean());
+                        } catch (RuntimeException e) {
+                            LOG.error("Cannot read the categories of entities; nobody may publish by category yet", e);
+                        }
+                    },
+                    millis,
+                    millis,
+                    TimeUnit.MILLISECONDS);
+        });
+    }
+
+    private void loadIfNeeded(boolean categories) {
+        EntityReader before = entities;
+        boolean needed = categories
+                ? before == null || !before.hasCategories()
+                : before == null && runtime.config().publish().strictEntities();
+        if (!needed) {
+            return;
+        }
+        EntityReader loaded =
+                EntityReader.load(reader("entities"), runtime.config().topics().entities(), categories);
+        start(loaded.follower());
+        entities = loaded;
+        if (before != null) {
+            runtime.unwatch(before.follower());
+            before.follower().close();
+        }
+    }
+
+    /** Follows the members of these neighborhoods from now on. */
+    synchronized void follow(Set<NeighborhoodId> neighborhoods) {
+        wanted = Set.copyOf(neighborhoods);
+        if (neighborhoods.isEmpty()) {
+            return;
+        }
+        followed = wanted;
+        if (members == null) {
+            TopicReader reader = reader("filters");
+            MembershipCache cache = new MembershipCache(reader, runtime.config().topics(), generations);
+            members = cache;
+            start(new TopicFollower(reader, () -> {
+                cache.follow(followed);
+                reader.poll().forEach(cache::apply);
+            }));
+        }
+    }
+
+    private TopicReader reader(String part) {
+        return TopicReader.open(runtime.config().kafka().committedConsumer(runtime.clientId(part)));
+    }
+
+    private synchronized void start(TopicFollower follower) {
+        if (closed) {
+            follower.close();
+        } else {
+            runtime.watch(followers.add(follower));
+            follower.start();
+        }
+    }
+
+    /** Whether the world has the entity; false if entities are not loaded. */
+    boolean exists(EntityId entity) {
+        EntityReader known = entities;
+        return known != null && known.contains(entity);
+    }
+
+    @Override
+    public List<Category> categories(EntityId entity) {
+        EntityReader known = entities;
+        return known == null ? List.of() : known.categories(entity);
+    }
+
+    @Override
+    public boolean contains(NeighborhoodId neighborhood, EntityId entity) {
+        MembershipCache cache = members;
+        return cache != null && wanted.contains(neighborhood) && cache.containsNow(neighborhood, entity);
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        loader.shutdownNow();
+        followers.close();
+    }
+}

@@ -1,0 +1,19 @@
+package io.hereabouts.bridge.security;
+
+import java.util.Optional;
+
+/**
+ * The credentials in a CONNECT.
+ *
+ * @param certificate the common name of the client certificate, if that counts as a user name
+ * @param password or token
+ */
+public record Credentials(
+        String client, Optional<String> certificate, Optional<String> user, Optional<byte[]> password) {
+
+    /** Leaves out the password. */
+    @Override
+    public String toString() {
+        return "Credentials[" + client + ", " + user + "]";
+    }
+}

@@ -1,0 +1,29 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import java.util.List;
+
+/** What an edge knows of entities. It answers "no" or "none" for what it has not read yet. Thread-safe. */
+interface EntityLookup {
+
+    /** Knows nothing. */
+    EntityLookup NONE = new EntityLookup() {
+        @Override
+        public List<Category> categories(EntityId entity) {
+            return List.of();
+        }
+
+        @Override
+        public boolean contains(NeighborhoodId neighborhood, EntityId entity) {
+            return false;
+        }
+    };
+
+    /** The categories of an entity; none if the world does not have it. */
+    List<Category> categories(EntityId entity);
+
+    /** Whether the entity is in the neighborhood, as far as the edge has heard. */
+    boolean contains(NeighborhoodId neighborhood, EntityId entity);
+}

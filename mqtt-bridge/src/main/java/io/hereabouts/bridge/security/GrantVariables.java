@@ -1,0 +1,41 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.model.text.Template;
+import java.util.Optional;
+
+/**
+ * The variables of a grant, <code>${clientid}</code> and <code>${username}</code>. A value that could widen the grant is
+ * not filled in (one with a wildcard or a slash, an empty one, one that begins with {@code $}): the grant is then void
+ * for this client. No state.
+ */
+final class GrantVariables {
+
+    private GrantVariables() {}
+
+    /** @throws IllegalArgumentException if the text names an unknown variable */
+    static Template parse(String text) {
+        Template template = Template.parseDollar(text);
+        for (String name : template.variables()) {
+            if (!name.equals("clientid") && !name.equals("username")) {
+                throw new IllegalArgumentException("has ${" + name + "}, expected ${clientid} or ${username}");
+            }
+        }
+        return template;
+    }
+
+    /** The text with the values of this client; empty if one of them is missing or would widen the grant. */
+    static Optional<String> fill(Template template, Identity identity) {
+        return template.tryFill(name -> {
+            String value = name.equals("clientid")
+                    ? identity.client()
+                    : identity.user().orElse("");
+            return isOneName(value) ? value : null;
+        });
+    }
+
+    private static boolean isOneName(String value) {
+        return !value.isEmpty()
+                && value.charAt(0) != '$'
+                && value.chars().noneMatch(c -> c == '+' || c == '#' || c == '/' || c == 0);
+    }
+}

@@ -1,0 +1,73 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * All that the security file says. Immutable.
+ *
+ * @param users by name
+ * @param certificateRoles roles of clients whose certificate names none of the {@code users}; empty: they are refused
+ * @param anonymousRoles roles of clients without credentials; empty: they are refused
+ * @param tokens which JSON Web Tokens are accepted, if any
+ * @param sameUser whether a client id belongs to its user as long as the session lasts
+ */
+record Policy(
+        Map<String, User> users,
+        Optional<Set<String>> certificateRoles,
+        Optional<Set<String>> anonymousRoles,
+        Optional<TokenRules> tokens,
+        boolean sameUser,
+        Map<String, Role> roles) {
+
+    /** @param password empty for one that comes with a certificate only */
+    record User(Optional<PasswordHash> password, Set<String> roles) {
+        User {
+            roles = Set.copyOf(roles);
+        }
+    }
+
+    Policy {
+        users = Map.copyOf(users);
+        roles = Map.copyOf(roles);
+    }
+
+    /** What a client with these roles may do; roles that do not exist grant nothing. */
+    Acl rights(Identity who, Set<String> names) {
+        List<Acl.Publish> publishing = new ArrayList<>();
+        List<Acl.Subscribe> subscribing = new ArrayList<>();
+        names.stream().sorted().map(roles::get).forEach(role -> {
+            if (role != null) {
+                publishing.addAll(role.publishing(who));
+                subscribing.addAll(role.subscribing(who));
+            }
+        });
+        return new Acl(publishing, subscribing);
+    }
+
+    boolean hasAny(Set<String> names) {
+        return names.stream().anyMatch(roles::containsKey);
+    }
+
+    /** Whether publishing depends on the categories of entities. */
+    boolean asksForCategories() {
+        return roles.values().stream()
+                .flatMap(role -> role.publish().stream())
+                .map(Role.PublishGrant::categories)
+                .anyMatch((List<Category> categories) -> !categories.isEmpty());
+    }
+
+    /** The neighborhoods whose members some role lets clients publish about. */
+    Set<NeighborhoodDescriptor> neighborhoods() {
+        return roles.values().stream()
+                .flatMap(role -> role.publish().stream())
+                .flatMap(grant -> grant.neighborhoods().stream())
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,85 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What publications may be about. Immutable. */
+sealed interface PublishScope permits PublishScope.Nothing, PublishScope.Anything, PublishScope.Entities {
+
+    /** Whether a publication about this entity, or about none, is covered. */
+    boolean covers(Optional<EntityId> entity, EntityLookup places);
+
+    /** A text that is different for everything that covers something else, see {@link Canonical}. */
+    String canonical();
+
+    /** Publications without an entity. */
+    record Nothing() implements PublishScope {
+        @Override
+        public boolean covers(Optional<EntityId> entity, EntityLookup places) {
+            return entity.isEmpty();
+        }
+
+        @Override
+        public String canonical() {
+            return "nothing";
+        }
+    }
+
+    /** All publications, with or without an entity. */
+    record Anything() implements PublishScope {
+        @Override
+        public boolean covers(Optional<EntityId> entity, EntityLookup places) {
+            return true;
+        }
+
+        @Override
+        public String canonical() {
+            return "anything";
+        }
+    }
+
+    /**
+     * Publications about an entity that fits one of the ids, has one of the categories and is in one of the
+     * neighborhoods. An empty list sets no condition.
+     */
+    record Entities(List<EntityPattern> ids, List<Category> categories, List<NeighborhoodId> neighborhoods)
+            implements PublishScope {
+
+        public Entities {
+            ids = List.copyOf(ids);
+            categories = List.copyOf(categories);
+            neighborhoods = List.copyOf(neighborhoods);
+        }
+
+        @Override
+        public boolean covers(Optional<EntityId> about, EntityLookup places) {
+            if (about.isEmpty()) {
+                return false;
+            }
+            EntityId entity = about.get();
+            return (ids.isEmpty() || ids.stream().anyMatch(id -> id.fits(entity)))
+                    && (categories.isEmpty() || isOfACategory(places.categories(entity)))
+                    && (neighborhoods.isEmpty() || neighborhoods.stream().anyMatch(n -> places.contains(n, entity)));
+        }
+
+        @Override
+        public String canonical() {
+            return Canonical.text(
+                    "entities",
+                    Stream.of(
+                            Canonical.text(
+                                    "ids", ids.stream().map(id -> (id.beginning() ? "begins " : "is ") + id.text())),
+                            Canonical.text("categories", categories.stream().map(Category::toString)),
+                            Canonical.text(
+                                    "neighborhoods", neighborhoods.stream().map(NeighborhoodId::value))));
+        }
+
+        private boolean isOfACategory(List<Category> found) {
+            return categories.stream().anyMatch(c -> found.stream().anyMatch(c::selects));
+        }
+    }
+}

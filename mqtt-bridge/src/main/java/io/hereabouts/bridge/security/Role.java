@@ -1,0 +1,94 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.text.Template;
+import io.hereabouts.model.topic.TopicFilter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A role of the security file, whose variables are not yet filled in for a client. Immutable. */
+record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe) {
+
+    /**
+     * @param anything whether it covers all publications; if not and the lists are empty, it covers those without an
+     *     entity
+     */
+    record PublishGrant(
+            List<Template> topics,
+            boolean anything,
+            List<EntityPattern.Form> ids,
+            List<Category> categories,
+            List<NeighborhoodDescriptor> neighborhoods) {
+
+        private Optional<Acl.Publish> of(Identity who) {
+            List<TopicFilter> filters = filters(topics, who);
+            if (anything || (ids.isEmpty() && categories.isEmpty() && neighborhoods.isEmpty())) {
+                return some(filters, anything ? new PublishScope.Anything() : new PublishScope.Nothing());
+            }
+            List<EntityPattern> patterns = new ArrayList<>();
+            ids.forEach(form -> GrantVariables.fill(form.template(), who)
+                    .ifPresent(text -> patterns.add(new EntityPattern(text, form.beginning()))));
+            // an empty list would set no condition: the grant is void if none of its ids is left
+            return !ids.isEmpty() && patterns.isEmpty()
+                    ? Optional.empty()
+                    : some(
+                            filters,
+                            new PublishScope.Entities(
+                                    patterns,
+                                    categories,
+                                    neighborhoods.stream()
+                                            .map(NeighborhoodDescriptor::id)
+                                            .toList()));
+        }
+
+        private static Optional<Acl.Publish> some(List<TopicFilter> filters, PublishScope about) {
+            return filters.isEmpty() ? Optional.empty() : Optional.of(new Acl.Publish(filters, about));
+        }
+    }
+
+    /** @param everywhere whether it covers all subscriptions, plain ones included */
+    record SubscribeGrant(
+            List<Template> topics, boolean everywhere, List<NeighborhoodId> neighborhoods, List<Category> categories) {
+
+        private Optional<Acl.Subscribe> of(Identity who) {
+            List<TopicFilter> filters = filters(topics, who);
+            return filters.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Acl.Subscribe(
+                            filters,
+                            everywhere
+                                    ? new SubscribeScope.Everywhere()
+                                    : new SubscribeScope.Some(neighborhoods, categories)));
+        }
+    }
+
+    Role {
+        publish = List.copyOf(publish);
+        subscribe = List.copyOf(subscribe);
+    }
+
+    List<Acl.Publish> publishing(Identity who) {
+        return publish.stream().flatMap(grant -> grant.of(who).stream()).toList();
+    }
+
+    List<Acl.Subscribe> subscribing(Identity who) {
+        return subscribe.stream().flatMap(grant -> grant.of(who).stream()).toList();
+    }
+
+    private static List<TopicFilter> filters(List<Template> templates, Identity who) {
+        List<TopicFilter> filters = new ArrayList<>();
+        for (Template template : templates) {
+            GrantVariables.fill(template, who).ifPresent(text -> {
+                try {
+                    filters.add(TopicFilter.parse(text));
+                } catch (IllegalArgumentException e) {
+                    // a value of 64 kB makes the topic filter too long: that one is void as well
+                }
+            });
+        }
+        return filters;
+    }
+}

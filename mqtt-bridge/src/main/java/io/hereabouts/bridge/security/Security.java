@@ -1,0 +1,83 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.kafka.Generations;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Decides what clients may publish and subscribe to, and follows what the edge has to know of the world for that.
+ * Without a security file everybody may do everything. Thread-safe.
+ */
+public final class Security {
+
+    private final boolean strictEntities;
+    private final Optional<AccessControl> access;
+    private final AuthorizedEntityCache entities;
+    private final Audit audit;
+
+    /** @throws IllegalStateException with everything that is wrong with the security file */
+    public Security(EdgeRuntime runtime, Subscriptions subscriptions, Supplier<Generations> generations) {
+        EdgeConfig config = runtime.config();
+        this.strictEntities = config.publish().strictEntities();
+        this.audit = new Audit(runtime.clock());
+        // closed after the security file is no longer watched
+        runtime.onClose(() -> subscriptions.hold(Set.of(), runtime.now()));
+        this.entities = runtime.own(new AuthorizedEntityCache(runtime, generations));
+        this.access = config.mqtt()
+                .security()
+                .map(settings -> runtime.own(AccessControl.open(
+                        settings,
+                        new DescriptorParser(config.mqtt().descriptors()),
+                        runtime.clock(),
+                        reload -> runtime.metrics().securityReload(reload.name().toLowerCase(Locale.ROOT)))));
+        entities.load(() -> access.map(AccessControl::asksForCategories).orElse(false));
+        access.ifPresent(file -> runtime.afterStart(() -> {
+            Runnable follow = () -> {
+                Set<NeighborhoodDescriptor> neighborhoods = file.spokenFor();
+                runtime.loop().execute(() -> subscriptions.hold(neighborhoods, runtime.now()));
+                entities.follow(
+                        neighborhoods.stream().map(NeighborhoodDescriptor::id).collect(Collectors.toSet()));
+            };
+            file.onChange(follow);
+            follow.run();
+        }));
+    }
+
+    /** Who may connect; empty without a security file. */
+    public Optional<AccessControl> access() {
+        return access;
+    }
+
+    public Audit audit() {
+        return audit;
+    }
+
+    /** False only if unknown entities are refused and the world does not have this one. */
+    public boolean isKnown(EntityId entity) {
+        return !strictEntities || entities.exists(entity);
+    }
+
+    /**
+     * Whether a client may publish.
+     *
+     * @param acl of the client; empty if it has not been authenticated
+     */
+    public boolean mayPublish(Optional<Acl> acl, String topic, Optional<EntityId> entity) {
+        return access.isEmpty() || (acl.isPresent() && acl.get().mayPublish(topic, entity, entities));
+    }
+
+    /** As {@link #mayPublish}, for a subscription; the neighborhood is empty for a plain one. */
+    public boolean maySubscribe(Optional<Acl> acl, TopicFilter filter, Optional<NeighborhoodDescriptor> neighborhood) {
+        return access.isEmpty() || (acl.isPresent() && acl.get().maySubscribe(filter, neighborhood));
+    }
+}

@@ -1,0 +1,56 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.bridge.subscription.HiddenTopics;
+import io.hereabouts.model.topic.SubscribedFilter;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What becomes of a session of an earlier run of the edge when an admitted client connects with its client id.
+ *
+ * <p>The session itself is marked with its user and rights, by a topic filter {@link HiddenTopics#rights} with
+ * {@link Acl#digest}. The broker stores the mark before the CONNACK, so before anything that the client subscribes,
+ * and removes it when the session ends. So even after a kill no session on disk has the mark of another user or of
+ * other rights, and a session whose mark was not stored in time ends. The claim in Kafka would not do as a mark:
+ * nothing waits for Kafka, so it may still be about the session before.
+ */
+public enum StoredSession {
+    GOES_ON,
+    ENDS,
+    REFUSED;
+
+    /**
+     * Decides.
+     *
+     * @param filters all topic filters that the broker has stored for the session
+     * @param claimedBy the user that the client id belonged to when the edge started, an empty name for all anonymous
+     *     clients; empty: nobody knows, or anybody may take it
+     * @param sameUserOnly whether a client id belongs to its user
+     */
+    public static StoredSession of(
+            Collection<String> filters,
+            Optional<String> claimedBy,
+            Optional<String> user,
+            Acl rights,
+            boolean sameUserOnly) {
+        List<String> named = filters.stream().filter(HiddenTopics::isRights).toList();
+        if (named.equals(List.of(HiddenTopics.rights(rights.digest(user))))
+                && filters.stream().allMatch(filter -> isGranted(filter, rights))) {
+            return GOES_ON;
+        }
+        boolean others =
+                claimedBy.filter(owner -> !owner.equals(user.orElse(""))).isPresent();
+        return others && sameUserOnly ? REFUSED : ENDS;
+    }
+
+    /**
+     * Whether the rights cover a topic filter of the session. They do, unless HiveMQ ran without the edge in the
+     * meantime. Hidden topic filters need no check: the edge has a row for each, which it wrote when the subscription
+     * was granted.
+     */
+    private static boolean isGranted(String filter, Acl rights) {
+        return filter.startsWith(HiddenTopics.ROOT)
+                || rights.maySubscribe(SubscribedFilter.parse(filter).topicFilter(), Optional.empty());
+    }
+}

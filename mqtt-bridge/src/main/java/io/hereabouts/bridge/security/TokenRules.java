@@ -1,0 +1,166 @@
+package io.hereabouts.bridge.security;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jose.RemoteKeySourceException;
+import com.nimbusds.jose.jwk.source.JWKSource;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
+import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import java.nio.file.Path;
+import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Date;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which JSON Web Tokens (RFC 7519) are accepted: those for this audience that have not expired and are signed
+ * by a key of the issuer with one of the listed algorithms. This rules out {@code none}, and a public key that is used
+ * as a secret. Thread-safe.
+ */
+final class TokenRules {
+
+    /**
+     * Which tokens are valid.
+     *
+     * @param keys file or URL that the keys are from, for messages
+     */
+    record Wanted(
+            String keys,
+            String issuer,
+            String audience,
+            Set<String> algorithms,
+            Duration clockSkew,
+            ClaimMapping claims) {}
+
+    /**
+     * How a valid token gives a user and roles.
+     *
+     * @param userClaim name of the claim with the user name
+     * @param rolesClaim name of the claim with the roles, which is a list or words in a text; a path with dots if it is
+     *     nested
+     * @param roles those that every client with a token has
+     */
+    record ClaimMapping(String userClaim, String rolesClaim, Set<String> roles) {}
+
+    /** What an accepted token says. */
+    record Claims(String user, Set<String> roles, Instant expires) {}
+
+    /** The token is not accepted. */
+    static final class RefusedTokenException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        RefusedTokenException(String message) {
+            super(message, null, false, false);
+        }
+    }
+
+    /** The keys are not available at the moment, which says nothing about the token. */
+    static final class KeysUnavailableException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        KeysUnavailableException(String message) {
+            super(message, null, false, false);
+        }
+    }
+
+    private final Wanted wanted;
+    private final Optional<Path> file;
+    private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+
+    TokenRules(Wanted wanted, JWKSource<SecurityContext> keys, Optional<Path> file, InstantSource clock) {
+        this.wanted = wanted;
+        this.file = file;
+        Set<JWSAlgorithm> algorithms = new LinkedHashSet<>();
+        wanted.algorithms().forEach(name -> algorithms.add(JWSAlgorithm.parse(name)));
+        processor.setJWSTypeVerifier(
+                new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(algorithms, keys));
+        DefaultJWTClaimsVerifier<SecurityContext> claims =
+                new DefaultJWTClaimsVerifier<>(
+                        wanted.audience(),
+                        new JWTClaimsSet.Builder().issuer(wanted.issuer()).build(),
+                        Set.of("exp", wanted.claims().userClaim())) {
+                    @Override
+                    protected Date currentTime() {
+                        return Date.from(clock.instant());
+                    }
+                };
+        claims.setMaxClockSkew(Math.toIntExact(wanted.clockSkew().toSeconds()));
+        processor.setJWTClaimsSetVerifier(claims);
+    }
+
+    /** The file that the keys are from, if they are from one. */
+    Optional<Path> file() {
+        return file;
+    }
+
+    String issuer() {
+        return wanted.issuer();
+    }
+
+    /** The roles of a client whose token has these: every token has some more. */
+    Set<String> roles(Set<String> ofToken) {
+        Set<String> all = new LinkedHashSet<>(wanted.claims().roles());
+        all.addAll(ofToken);
+        return all;
+    }
+
+    /** True for a text that has the form of a signed token, whether or not it is accepted. */
+    static boolean isToken(String text) {
+        return text.startsWith("eyJ") && text.chars().filter(c -> c == '.').count() == 2;
+    }
+
+    /** Checks a token. May fetch keys, which takes seconds if their server is slow. */
+    Claims read(String token) throws RefusedTokenException, KeysUnavailableException {
+        try {
+            JWTClaimsSet claims = processor.process(token, null);
+            Instant expires = claims.getExpirationTime().toInstant().plus(wanted.clockSkew());
+            Object user = claims.getClaim(wanted.claims().userClaim());
+            if (!(user instanceof String name) || name.isEmpty()) {
+                throw new RefusedTokenException("claim '" + wanted.claims().userClaim() + "' is no text");
+            }
+            return new Claims(name, words(claims.getClaims()), expires);
+        } catch (RemoteKeySourceException e) {
+            throw new KeysUnavailableException(wanted.keys() + ": " + e.getMessage());
+        } catch (KeySourceException e) {
+            throw new KeysUnavailableException(wanted.keys() + ": " + e.getMessage());
+        } catch (BadJOSEException | JOSEException | ParseException | IllegalArgumentException e) {
+            throw new RefusedTokenException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Set<String> words(Map<String, Object> claims) {
+        Object found = claims.containsKey(wanted.claims().rolesClaim())
+                ? claims.get(wanted.claims().rolesClaim())
+                : at(claims, wanted.claims().rolesClaim().split("\\.", -1));
+        Set<String> words = new LinkedHashSet<>();
+        if (found instanceof List<?> list) {
+            list.forEach(word -> words.add(String.valueOf(word)));
+        } else if (found instanceof String text) {
+            words.addAll(List.of(text.strip().split("\\s+", -1)));
+        }
+        return words;
+    }
+
+    private static @Nullable Object at(Map<?, ?> claims, String[] path) {
+        Object found = claims;
+        for (String name : path) {
+            found = found instanceof Map<?, ?> map ? map.get(name) : null;
+        }
+        return found;
+    }
+}

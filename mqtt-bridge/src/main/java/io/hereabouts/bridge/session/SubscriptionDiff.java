@@ -1,0 +1,178 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.subscription.BrokerSubscription;
+import io.hereabouts.bridge.subscription.HiddenTopics;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.model.topic.TopicFilter;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds differences between the broker's subscriptions and the edge's, which a crash between two writes of a SUBSCRIBE
+ * or an UNSUBSCRIBE leaves behind. While the edge runs, one of the two is always a little ahead: a difference counts
+ * only if it was there the last time, too. Owned by one thread.
+ */
+final class SubscriptionDiff {
+
+    /** What is to be done. */
+    public interface Repairs {
+        /**
+         * The broker has a neighborhood subscription of the client that nobody remembers: the session has to end, so
+         * that the client subscribes anew.
+         *
+         * @param brokerFilter as the broker has it
+         */
+        void endSession(String client, String brokerFilter);
+
+        /**
+         * The broker has a neighborhood subscription that the edge took back, as it does when a client leaves before
+         * its SUBACK. The rest of the session is intact.
+         *
+         * @param brokerFilter as the broker has it
+         */
+        void unsubscribe(String client, String brokerFilter);
+
+        /** The broker has a plain subscription that the edge does not serve. */
+        void serve(Subscription plain);
+
+        /** The broker has a topic filter of statuses that the edge does not know of. */
+        void tell(String client, TopicFilter statuses);
+
+        /** The edge serves what the broker does not have. */
+        void forget(Subscription subscription);
+
+        /**
+         * The session is marked with its client's rights, but there is no security file now. The mark has to go,
+         * because what is subscribed from now on need not be granted by those rights.
+         */
+        void unname(String client, String brokerFilter);
+    }
+
+    /** Something that only one of the two has. */
+    public interface Difference {
+        void repair(Repairs repairs);
+    }
+
+    private record Unremembered(String client, String brokerFilter) implements Difference {
+        @Override
+        public void repair(Repairs repairs) {
+            repairs.endSession(client, brokerFilter);
+        }
+    }
+
+    private record TakenBack(String client, String brokerFilter) implements Difference {
+        @Override
+        public void repair(Repairs repairs) {
+            repairs.unsubscribe(client, brokerFilter);
+        }
+    }
+
+    private record Unserved(Subscription plain) implements Difference {
+        @Override
+        public void repair(Repairs repairs) {
+            repairs.serve(plain);
+        }
+    }
+
+    private record Untold(String client, TopicFilter statuses) implements Difference {
+        @Override
+        public void repair(Repairs repairs) {
+            repairs.tell(client, statuses);
+        }
+    }
+
+    private record Unstored(Subscription subscription) implements Difference {
+        @Override
+        public void repair(Repairs repairs) {
+            repairs.forget(subscription);
+        }
+    }
+
+    private record Named(String client, String brokerFilter) implements Difference {
+        @Override
+        public void repair(Repairs repairs) {
+            repairs.unname(client, brokerFilter);
+        }
+    }
+
+    /** Whether a client is told of statuses on a topic filter. */
+    public interface Told {
+        boolean test(String client, TopicFilter statuses);
+    }
+
+    /** What the edge serves, as of one moment. */
+    public record Served(List<Subscription> subscriptions, Told told) {}
+
+    private final boolean secured;
+    private Set<Difference> last = Set.of();
+
+    /** @param secured whether there is a security file, so that clients have only what their rights grant */
+    public SubscriptionDiff(boolean secured) {
+        this.secured = secured;
+    }
+
+    /** Compares while no client is connected: every difference counts. */
+    public List<Difference> atRest(Collection<BrokerSubscription> brokers, Served served) {
+        return List.copyOf(differences(brokers, served, Set.of()));
+    }
+
+    /**
+     * Compares while clients come and go. If the edge serves anything for a client, it has lost nothing of that client,
+     * so what it does not know was taken back on purpose. If it serves nothing, the broker may have kept a session
+     * beyond its end.
+     */
+    public List<Difference> again(Collection<BrokerSubscription> brokers, Served served) {
+        Set<String> known =
+                served.subscriptions().stream().map(Subscription::client).collect(Collectors.toSet());
+        Set<Difference> now = differences(brokers, served, known);
+        Set<Difference> before = last;
+        last = now;
+        return now.stream().filter(before::contains).toList();
+    }
+
+    /** @param known clients of whom the edge has lost nothing */
+    private Set<Difference> differences(Collection<BrokerSubscription> brokers, Served edges, Set<String> known) {
+        Set<Difference> differences = new LinkedHashSet<>();
+        Set<At> stored = new HashSet<>();
+        brokers.forEach(b -> stored.add(new At(b.client(), b.topicFilter())));
+        Set<At> served = new HashSet<>();
+        for (Subscription subscription : edges.subscriptions()) {
+            At at = new At(subscription.client(), subscription.brokerFilter());
+            served.add(at);
+            if (!stored.contains(at)) {
+                differences.add(new Unstored(subscription));
+            }
+        }
+        for (BrokerSubscription b : brokers) {
+            String filter = b.topicFilter();
+            boolean serves = served.contains(new At(b.client(), filter));
+            if (HiddenTopics.isRights(filter)) {
+                if (!secured) {
+                    differences.add(new Named(b.client(), filter));
+                }
+            } else if (HiddenTopics.isHidden(filter)) {
+                if (!serves) {
+                    differences.add(
+                            known.contains(b.client())
+                                    ? new TakenBack(b.client(), filter)
+                                    : new Unremembered(b.client(), filter));
+                }
+            } else if (HiddenTopics.isStatus(filter)) {
+                TopicFilter statuses = TopicFilter.parse(filter);
+                if (!edges.told().test(b.client(), statuses)) {
+                    differences.add(new Untold(b.client(), statuses));
+                }
+            } else if (!filter.startsWith("$") && !serves) {
+                differences.add(new Unserved(Subscription.plain(b.client(), TopicFilter.parse(filter), b.options())));
+            }
+        }
+        return differences;
+    }
+
+    /** Where a subscription is at the broker. */
+    private record At(String client, String topicFilter) {}
+}

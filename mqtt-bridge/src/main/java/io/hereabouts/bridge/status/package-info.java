@@ -1,5 +1,0 @@
-/** What clients are told of their neighborhoods. */
-@NullMarked
-package io.hereabouts.bridge.status;
-
-import org.jspecify.annotations.NullMarked;

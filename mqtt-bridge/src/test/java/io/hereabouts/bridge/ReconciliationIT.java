@@ -1,0 +1,188 @@
+package io.hereabouts.bridge;
+
+import static io.hereabouts.bridge.EdgeStack.descriptor;
+import static io.hereabouts.bridge.EdgeStack.neighborhood;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.extension.sdk.api.packets.general.Qos;
+import com.hivemq.extension.sdk.api.services.Services;
+import com.hivemq.extension.sdk.api.services.builder.Builders;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.InterestRequest;
+import io.hereabouts.schemas.avro.Subscription;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The orphans that a crash between two writes or a lost connection leaves are reconciled: each kind by itself, on one
+ * edge that finds the first ones when it starts.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ReconciliationIT {
+
+    private static final String ONE = descriptor("zone/1");
+    private static final NeighborhoodId N1 = neighborhood(ONE);
+    private static final EdgeId E = EdgeId.of("e");
+    private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
+
+    private final EdgeStack stack = new EdgeStack();
+    private final ScriptedPipeline pipeline = stack.pipeline();
+    private @Nullable Edge started;
+
+    @BeforeAll
+    void crash(@TempDir Path directory) {
+        pipeline.define(N1, "a1", "a2");
+        Edge first = stack.persistentEdge(directory);
+        for (String id : Set.of("whole", "rowless")) {
+            connect(first, id).subscribe(id, QOS_1, "neighborhood", ONE);
+        }
+        first.close();
+        assertThat(stack.table(stack.topics.subscriptions())).hasSize(2);
+        write(
+                stack.topics.subscriptions(),
+                Keys.subscription(E, "ghost", "t", "n"),
+                Framing.encode(new Subscription("e", "ghost", "t", "n", N1.value(), ONE, 1, false, false, 0, null)));
+        write(stack.topics.subscriptions(), Keys.subscription(E, "rowless", "rowless", N1.value()), null);
+        write(stack.topics.interests(), interest("unwanted"), Framing.encode(new InterestRequest(ONE, 7L)));
+        started = stack.persistentEdge(directory);
+    }
+
+    @AfterAll
+    void close() {
+        stack.close();
+    }
+
+    private Edge edge() {
+        return Objects.requireNonNull(started);
+    }
+
+    private static MqttTestClient connect(Edge edge, String id) {
+        return MqttTestClient.create(edge.port(), id).startSession(3_600);
+    }
+
+    private boolean hasSession(String id) {
+        MqttTestClient client = MqttTestClient.create(edge().port(), id);
+        boolean present = client.resumeSession(3_600);
+        client.disconnect();
+        return present;
+    }
+
+    @Test
+    void shouldRemoveARowWithoutSession() {
+        await().until(() -> !hasRow("ghost"));
+        assertThat(stack.count("hereabouts.edge.repaired", "kind", "unstored")).isPositive();
+    }
+
+    @Test
+    void shouldEndASessionWithoutItsRow() {
+        assertThat(hasSession("rowless"))
+                .as("it has to subscribe anew, so it must be told so")
+                .isFalse();
+        await().until(() -> !hasInterest("rowless"));
+    }
+
+    @Test
+    void shouldWithdrawAnInterestWithoutRow() {
+        await().until(() -> !hasInterest("unwanted"));
+    }
+
+    @Test
+    void shouldKeepWhatIsConsistent() {
+        assertThat(hasSession("whole")).isTrue();
+        assertThat(hasRow("whole")).isTrue();
+        assertThat(hasInterest("whole")).isTrue();
+    }
+
+    @Test
+    void shouldRemoveARowWhoseSubscriptionTheBrokerHasNot() {
+        MqttTestClient client = connect(edge(), "forgotten");
+        client.subscribe("forgotten", QOS_1, "neighborhood", ONE);
+        Services.subscriptionStore()
+                .removeSubscriptions("forgotten", EdgeStack.stored("forgotten"))
+                .join();
+
+        await().until(() -> !hasRow("forgotten") && !hasInterest("forgotten"));
+    }
+
+    /** HiveMQ has stored what it wants, and has not sent the SUBACK. */
+    @Test
+    void shouldRollBackASubscriptionThatGotNoSuback() {
+        MqttTestClient client = connect(edge(), "cut off");
+        client.subscribe("answered", QOS_1, "neighborhood", ONE);
+        Set<String> answered = EdgeStack.stored("cut off");
+        String unanswered = answered.iterator().next().replace("answered", "unanswered");
+        Services.subscriptionStore()
+                .addSubscription(
+                        "cut off",
+                        Builders.topicSubscription()
+                                .topicFilter(unanswered)
+                                .qos(Qos.AT_LEAST_ONCE)
+                                .build())
+                .join();
+
+        await().until(() -> EdgeStack.stored("cut off").equals(answered));
+        assertThat(stack.count("hereabouts.edge.repaired", "kind", "taken_back"))
+                .isEqualTo(1);
+        assertThat(client.isConnected()).as("its session goes on").isTrue();
+    }
+
+    @Test
+    void shouldRequestAgainAnInterestThatAnotherProcessWithdrew() {
+        MqttTestClient client = connect(edge(), "robbed");
+        client.subscribe("robbed", QOS_1, "neighborhood", ONE);
+        Interest interest = new Interest(N1, TopicFilter.parse("robbed"), E);
+        write(stack.topics.interests(), interest("robbed"), null);
+        await().until(() -> !pipeline.interests().contains(interest));
+
+        await().until(() -> pipeline.interests().contains(interest));
+        client.publish("robbed", QOS_1, "heard again", "entity", "a1");
+        await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("heard again"));
+        assertThat(stack.count("hereabouts.edge.repaired", "kind", "withdrawn")).isEqualTo(1);
+    }
+
+    private boolean hasRow(String client) {
+        return stack.table(stack.topics.subscriptions()).keySet().stream().anyMatch(key -> key.contains(client));
+    }
+
+    private static byte[] interest(String topicFilter) {
+        return Keys.interest(new Interest(N1, TopicFilter.parse(topicFilter), E));
+    }
+
+    private boolean hasInterest(String topicFilter) {
+        return stack.table(stack.topics.interests())
+                .containsKey(new String(interest(topicFilter), StandardCharsets.UTF_8));
+    }
+
+    /** To the partition that has the key, as its owner would. */
+    private void write(String topic, byte[] key, byte @Nullable [] value) {
+        int partition = stack.records(topic).stream()
+                .filter(r -> Arrays.equals(r.key(), key))
+                .mapToInt(r -> r.partition())
+                .findFirst()
+                .orElse(0);
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(stack.kafka.producer("test"))) {
+            producer.send(new ProducerRecord<>(topic, partition, key, value)).get();
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.hereabouts.bridge.loop;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,66 @@
+package io.hereabouts.bridge.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.hereabouts.bridge.config.SecuritySettings;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AccessControlTest {
+
+    @TempDir
+    Path folder;
+
+    /** Replaces the security file by one that names these keys. */
+    private Path write(String keys, Tokens issuer) throws IOException {
+        Files.writeString(folder.resolve(keys), issuer.keySet());
+        Path next = Files.writeString(
+                folder.resolve("next.yaml"),
+                """
+                jwt: {issuer: '%s', audience: %s, algorithms: [ES256], jwks-file: %s}
+                roles: {driver: {publish: [{topics: a}]}}
+                """
+                        .formatted(Tokens.ISSUER, Tokens.AUDIENCE, keys));
+        return Files.move(next, folder.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static AuthenticationResult outcome(AccessControl access, Tokens issuer) {
+        byte[] token =
+                issuer.token("carol", Instant.now().plusSeconds(60), "driver").getBytes(StandardCharsets.UTF_8);
+        CompletableFuture<AuthenticationResult> outcome = new CompletableFuture<>();
+        access.check(
+                new Credentials("c", Optional.empty(), Optional.empty(), Optional.of(token)), "a", outcome::complete);
+        return outcome.join();
+    }
+
+    @Test
+    void shouldFollowTheFileToOtherKeysWhenTheFormerAreGone() throws IOException {
+        Tokens former = new Tokens();
+        Tokens latter = new Tokens();
+        Path file = write("former.json", former);
+        try (AccessControl access = AccessControl.open(
+                new SecuritySettings(file, Duration.ofMillis(10), false),
+                new DescriptorParser(DescriptorLimits.DEFAULT),
+                Clock.systemUTC(),
+                reload -> {})) {
+            assertThat(outcome(access, former)).isInstanceOf(AuthenticationResult.Admitted.class);
+            Files.delete(folder.resolve("former.json"));
+            write("latter.json", latter);
+            await().untilAsserted(() ->
+                    assertThat(outcome(access, latter)).isInstanceOf(AuthenticationResult.Admitted.class));
+        }
+    }
+}
