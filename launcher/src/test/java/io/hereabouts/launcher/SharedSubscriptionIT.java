@@ -94,7 +94,7 @@ class SharedSubscriptionIT {
 
     @Test
     void shouldDeliverEachToOneMemberWhileMembersComeAndGo() throws Exception {
-        double before = stack.count("hereabouts.edge.handed.on", "to", "edge");
+        double before = stack.count("hereabouts.edge.rerouted", "to", "edge");
         GroupMember east1 =
                 member(stack.east, "come-east-1", 0).subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared");
         GroupMember east2 =
@@ -128,7 +128,7 @@ class SharedSubscriptionIT {
         int disorder = all.stream().mapToInt(m -> m.outOfOrder("shared")).sum();
         assertThat(disorder)
                 .as("only what was rerouted may come behind later ones")
-                .isLessThanOrEqualTo((int) (stack.count("hereabouts.edge.handed.on", "to", "edge") - before));
+                .isLessThanOrEqualTo((int) (stack.count("hereabouts.edge.rerouted", "to", "edge") - before));
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(west1.numbers("own")).hasSize(sent));
         assertThat(west1.numbers("own")).doesNotHaveDuplicates();

@@ -65,7 +65,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         ClusterMember member = ClusterMember.join(runtime, producers, initial);
         StoredClaims claims = Sessions.recover(runtime, initial);
         var recovered = SubscriptionStore.recover(
-                config, producers.control(), client -> config.keepsSessions() && !claims.isElsewhere(client));
+                config, producers.control(), client -> config.persistsSessions() && !claims.isElsewhere(client));
         member.leaveOnClose();
 
         var broker = new HiveMqBroker(runtime);

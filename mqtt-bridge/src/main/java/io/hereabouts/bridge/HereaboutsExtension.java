@@ -47,11 +47,11 @@ public final class HereaboutsExtension implements ExtensionMain {
     public void extensionStart(ExtensionStartInput input, ExtensionStartOutput output) {
         // An orderly exit would wait for this method, which may be waiting for Kafka. Until the edge has started, a
         // halt loses nothing.
-        Thread atOnce = new Thread(() -> Runtime.getRuntime().halt(TERMINATED));
+        Thread immediately = new Thread(() -> Runtime.getRuntime().halt(TERMINATED));
         try {
-            Runtime.getRuntime().addShutdownHook(atOnce);
+            Runtime.getRuntime().addShutdownHook(immediately);
             start(input);
-            Runtime.getRuntime().removeShutdownHook(atOnce);
+            Runtime.getRuntime().removeShutdownHook(immediately);
         } catch (Throwable e) {
             String why = String.valueOf(e.getMessage() == null ? e : e.getMessage());
             LOG.error("HiveMQ ends because Hereabouts cannot start: {}", why.replaceAll("\\R", "; "));
@@ -76,7 +76,7 @@ public final class HereaboutsExtension implements ExtensionMain {
                 EdgeConfig.id(settings, data.resolve("hereabouts")),
                 settings,
                 Settings.kafka(settings),
-                Optional.of(data).filter(folder -> found.keepsSessions()));
+                Optional.of(data).filter(directory -> found.persistsSessions()));
         check(found, config);
         if (input.getEnabledExtensions().containsKey(ALLOW_ALL)) {
             LOG.warn(
@@ -86,9 +86,9 @@ public final class HereaboutsExtension implements ExtensionMain {
         }
         OpsEndpoint opened = OpsEndpoint.open(Settings.opsAddress(settings), health);
         endpoint = opened;
-        TopicWait.await(config.kafka(), config.topics(), settings.kafka().startTimeout(), obstacle -> {
-            health.starting(EDGE, obstacle);
-            LOG.warn("edge {} waits: {}", config.edge(), obstacle);
+        TopicWait.await(config.kafka(), config.topics(), settings.kafka().startTimeout(), problem -> {
+            health.starting(EDGE, problem);
+            LOG.warn("edge {} waits: {}", config.edge(), problem);
         });
         Edge entered = Edge.enter(config, settings.mqtt().allowAnonymous(), opened.metrics());
         opened.lookUp(ClientLookup.PATH, entered.clients(settings.router().edgeTimeout()));
@@ -119,11 +119,11 @@ public final class HereaboutsExtension implements ExtensionMain {
     }
 
     private static Path configFile(File home) {
-        String folder = variable("hivemq.config.folder");
-        if (folder == null) {
-            folder = variable("HIVEMQ_CONFIG_FOLDER");
+        String directory = variable("hivemq.config.folder");
+        if (directory == null) {
+            directory = variable("HIVEMQ_CONFIG_FOLDER");
         }
-        return home.toPath().resolve(folder == null ? "conf" : folder).resolve("config.xml");
+        return home.toPath().resolve(directory == null ? "conf" : directory).resolve("config.xml");
     }
 
     /** The value of a variable, looked up as HiveMQ does it for its configuration. */

@@ -52,7 +52,7 @@ final class HivemqConfig {
     }
 
     /** Whether sessions outlive HiveMQ. */
-    public boolean keepsSessions() {
+    public boolean persistsSessions() {
         return text("file", "persistence", "mode").equals("file");
     }
 

@@ -182,7 +182,7 @@ class BridgedMessagesIT {
             here.blocking().publish(retained(topic, "old"));
         }
         stack.client(away, "sees it").subscribe("chat/#", QOS_1);
-        await().untilAsserted(() -> assertThat(stack.count("hereabouts.edge.carried", "direction", "in"))
+        await().untilAsserted(() -> assertThat(stack.count("hereabouts.edge.bridged", "direction", "in"))
                 .isEqualTo(2));
         away.close();
         here.blocking().publish(retained("chat/cleared", ""));
@@ -264,7 +264,7 @@ class BridgedMessagesIT {
         assertThat(stack.count("hereabouts.edge.ignored", "reason", "undecodable"))
                 .isEqualTo(2);
         assertThat(stack.count("hereabouts.edge.dropped", "reason", "expired")).isEqualTo(1);
-        assertThat(stack.count("hereabouts.edge.carried", "direction", "in")).isEqualTo(1);
+        assertThat(stack.count("hereabouts.edge.bridged", "direction", "in")).isEqualTo(1);
     }
 
     private static byte[] message(String topic, @Nullable Long expiry) {

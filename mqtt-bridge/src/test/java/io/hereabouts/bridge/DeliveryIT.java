@@ -102,8 +102,8 @@ class DeliveryIT {
         pipeline.deliver(E, "x", two, 1_000, two.offset(), matched);
 
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("one", "two"));
-        assertThat(stack.count("hereabouts.edge.repeats")).isEqualTo(1);
-        assertThat(stack.count("hereabouts.edge.ignored", "reason", "deposed_owner"))
+        assertThat(stack.count("hereabouts.edge.duplicates")).isEqualTo(1);
+        assertThat(stack.count("hereabouts.edge.ignored", "reason", "fenced_owner"))
                 .isEqualTo(1);
     }
 

@@ -30,7 +30,7 @@ class HivemqConfigTest {
 
         assertThat(config.problems(QUEUE_LIMIT, false)).isEmpty();
         assertThat(config.warnings(RECEIVE_MAXIMUM)).isEmpty();
-        assertThat(config.keepsSessions()).isFalse();
+        assertThat(config.persistsSessions()).isFalse();
     }
 
     @Test
@@ -39,7 +39,7 @@ class HivemqConfigTest {
 
         assertThat(config.problems(QUEUE_LIMIT, false)).singleElement().satisfies(line -> assertThat(line)
                 .contains("max-queue-size is '1000', expected at least 2000"));
-        assertThat(config.keepsSessions()).isTrue();
+        assertThat(config.persistsSessions()).isTrue();
         assertThat(config.warnings(RECEIVE_MAXIMUM)).singleElement().satisfies(line -> assertThat(line)
                 .contains("server-receive-maximum is '10', expected 1000"));
     }

@@ -89,7 +89,8 @@ class ReconciliationIT {
     @Test
     void shouldRemoveARowWithoutSession() {
         await().until(() -> !hasRow("ghost"));
-        assertThat(stack.count("hereabouts.edge.repaired", "kind", "unstored")).isPositive();
+        assertThat(stack.count("hereabouts.edge.reconciled", "kind", "missing_in_broker"))
+                .isPositive();
     }
 
     @Test
@@ -140,7 +141,7 @@ class ReconciliationIT {
                 .join();
 
         await().until(() -> EdgeStack.stored("cut off").equals(answered));
-        assertThat(stack.count("hereabouts.edge.repaired", "kind", "taken_back"))
+        assertThat(stack.count("hereabouts.edge.reconciled", "kind", "unsubscribed"))
                 .isEqualTo(1);
         assertThat(client.isConnected()).as("its session goes on").isTrue();
     }
@@ -156,7 +157,8 @@ class ReconciliationIT {
         await().until(() -> pipeline.interests().contains(interest));
         client.publish("robbed", QOS_1, "heard again", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("heard again"));
-        assertThat(stack.count("hereabouts.edge.repaired", "kind", "withdrawn")).isEqualTo(1);
+        assertThat(stack.count("hereabouts.edge.reconciled", "kind", "withdrawn"))
+                .isEqualTo(1);
     }
 
     private boolean hasRow(String client) {

@@ -94,7 +94,8 @@ class SessionRestartIT {
                 .as("all, no duplicates")
                 .containsExactlyInAnyOrderElementsOf(
                         IntStream.range(0, 610).boxed().toList());
-        assertThat(stack.count("hereabouts.edge.repaired", "kind", "untold")).isEqualTo(1);
+        assertThat(stack.count("hereabouts.edge.reconciled", "kind", "unserved_status"))
+                .isEqualTo(1);
         again.blocking().unsubscribeWith().topicFilter("t").send();
         await().untilAsserted(() ->
                 assertThat(stack.table(stack.topics.subscriptions())).hasSize(1));

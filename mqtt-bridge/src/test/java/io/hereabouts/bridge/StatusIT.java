@@ -93,7 +93,7 @@ class StatusIT {
             assertThat(propertyValues(publish, "neighborhood-id")).containsExactly("here");
             assertThat(publish.getContentType().orElseThrow().toString()).isEqualTo("application/json");
         });
-        assertThat(stack.count("hereabouts.edge.statuses", "outcome", "told")).isEqualTo(3);
+        assertThat(stack.count("hereabouts.edge.statuses", "outcome", "sent")).isEqualTo(3);
     }
 
     @Test

@@ -100,7 +100,7 @@ public final class ClusterMember {
         watch.close();
         long start = System.nanoTime();
         if (runtime.await(runtime::isFlushed, FLUSH_TIMEOUT)
-                && !runtime.config().keepsSessions()) {
+                && !runtime.config().persistsSessions()) {
             runtime.loop().execute(lease::end);
             var unused = runtime.await(lease::isStored, FLUSH_TIMEOUT.minusNanos(System.nanoTime() - start));
         }

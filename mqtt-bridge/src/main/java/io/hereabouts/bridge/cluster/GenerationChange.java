@@ -108,7 +108,7 @@ final class GenerationChange implements AutoCloseable {
 
     private void awaitTopic(String topic) {
         try {
-            while (!closing && !writer.learn(topic)) {
+            while (!closing && !writer.fetchMetadata(topic)) {
                 LOG.warn("waits for the Kafka topic {}", topic);
             }
         } catch (InterruptedException e) {

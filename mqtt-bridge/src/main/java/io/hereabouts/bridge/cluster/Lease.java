@@ -116,7 +116,7 @@ final class Lease {
 
     /** True if Kafka has everything that was written last. */
     public boolean isStored() {
-        return lost || edges.unstored() == 0;
+        return lost || edges.unacknowledged() == 0;
     }
 
     private static String hostName() {

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes the lease of an edge id for a process that starts. First it asks whoever has the lease: a process that lives
- * renews it at once; one that does not answer within {@link #ANSWER} is taken for dead, and this one takes over. Of two
+ * renews it at once; one that does not answer within {@link #PING_TIMEOUT} is taken for dead, and this one takes over. Of two
  * that start at the same time, the first in the order of the Kafka topic {@code edges} gets the lease. While a resolver
  * removes the edge because it seemed gone, this waits. No clocks are compared.
  */
@@ -22,21 +22,21 @@ final class LeaseClaim {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseClaim.class);
 
     /** Within this time an edge that lives renews its lease when it is asked. */
-    static final Duration ANSWER = Duration.ofSeconds(2);
+    static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration REMOVAL = Duration.ofSeconds(60);
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(60);
 
     private final EdgesLog log;
     private final EdgeId edge;
-    private final Duration removalPatience;
+    private final Duration removalTimeout;
     private long own;
     private EdgeRegistry.@Nullable Lease rival;
     private EdgeRegistry.@Nullable Removal removal;
 
-    private LeaseClaim(EdgesLog log, EdgeId edge, Duration removalPatience) {
+    private LeaseClaim(EdgesLog log, EdgeId edge, Duration removalTimeout) {
         this.log = log;
         this.edge = edge;
-        this.removalPatience = removalPatience;
+        this.removalTimeout = removalTimeout;
     }
 
     /**
@@ -47,12 +47,12 @@ final class LeaseClaim {
      * @throws IllegalStateException if another process has it, naming its host, or no resolver finishes a removal
      */
     public static String take(EdgesLog log, EdgeId edge, byte[] lease) throws InterruptedException {
-        return take(log, edge, lease, REMOVAL);
+        return take(log, edge, lease, REMOVAL_TIMEOUT);
     }
 
     /** As above, with the time that a removal may take. */
-    static String take(EdgesLog log, EdgeId edge, byte[] lease, Duration removalPatience) throws InterruptedException {
-        return new LeaseClaim(log, edge, removalPatience).take(lease);
+    static String take(EdgesLog log, EdgeId edge, byte[] lease, Duration removalTimeout) throws InterruptedException {
+        return new LeaseClaim(log, edge, removalTimeout).take(lease);
     }
 
     private String take(byte[] lease) throws InterruptedException {
@@ -64,9 +64,9 @@ final class LeaseClaim {
             long seen = log.registry().end();
             rival = null;
             own = log.write(Keys.lease(edge), lease);
-            log.readTo(own, news -> noteWhatCameFirst(news, seen));
+            log.readTo(own, event -> recordPreceding(event, seen));
             if (rival != null) {
-                throw runsAlready(rival);
+                throw alreadyRunning(rival);
             }
             if (removal == null || !removal.phase().isExclusive()) {
                 return before == null ? "" : before.run();
@@ -74,9 +74,9 @@ final class LeaseClaim {
         }
     }
 
-    private void noteWhatCameFirst(EdgeEvent news, long seen) {
+    private void recordPreceding(EdgeEvent event, long seen) {
         EdgeRegistry.Lease lease = log.registry().lease(edge);
-        if (!news.edge().equals(edge) || news.kind() != EdgeEvent.Kind.HEARTBEAT || lease == null) {
+        if (!event.edge().equals(edge) || event.kind() != EdgeEvent.Kind.HEARTBEAT || lease == null) {
             return;
         }
         if (lease.offset() == own) {
@@ -89,9 +89,9 @@ final class LeaseClaim {
     private void awaitRemoval() {
         if (isBeingRemoved()) {
             LOG.warn("edge {} waits: it is being removed, because its lease was older than edge.expiry", edge);
-            if (!log.await(() -> !isBeingRemoved(), removalPatience)) {
+            if (!log.await(() -> !isBeingRemoved(), removalTimeout)) {
                 throw new IllegalStateException("edge '" + edge + "' is being removed, because its lease was older than"
-                        + " edge.expiry, and no resolver has finished that within " + removalPatience.toSeconds()
+                        + " edge.expiry, and no resolver has finished that within " + removalTimeout.toSeconds()
                         + " s");
             }
         }
@@ -106,20 +106,20 @@ final class LeaseClaim {
         if (log.registry().lease(edge) == null) {
             return;
         }
-        long asked = log.write(Keys.leasePing(edge), null);
-        log.readTo(asked, news -> {});
-        if (log.await(() -> renewedSince(asked) != null, ANSWER)) {
-            throw runsAlready(Objects.requireNonNull(renewedSince(asked)));
+        long pingOffset = log.write(Keys.leasePing(edge), null);
+        log.readTo(pingOffset, event -> {});
+        if (log.await(() -> renewedSince(pingOffset) != null, PING_TIMEOUT)) {
+            throw alreadyRunning(Objects.requireNonNull(renewedSince(pingOffset)));
         }
         LOG.info("edge {} was not ended: nobody answers for its lease", edge);
     }
 
-    private EdgeRegistry.@Nullable Lease renewedSince(long asked) {
+    private EdgeRegistry.@Nullable Lease renewedSince(long pingOffset) {
         EdgeRegistry.Lease lease = log.registry().lease(edge);
-        return lease == null || lease.offset() < asked ? null : lease;
+        return lease == null || lease.offset() < pingOffset ? null : lease;
     }
 
-    private IllegalStateException runsAlready(EdgeRegistry.Lease holder) {
+    private IllegalStateException alreadyRunning(EdgeRegistry.Lease holder) {
         return new IllegalStateException(
                 "edge '" + edge + "' runs already on host " + holder.host() + "; give each edge an edge.id of its own");
     }

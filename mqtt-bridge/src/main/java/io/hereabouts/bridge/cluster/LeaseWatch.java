@@ -27,14 +27,14 @@ final class LeaseWatch implements AutoCloseable {
      * Records of another process after which the lease is lost. One is not enough: a process that claims the lease too
      * late writes one, then finds the claim before its own and gives up.
      */
-    private static final int HOLDS = 2;
+    private static final int RIVAL_HEARTBEATS = 2;
 
     private final EdgesLog log;
     private final EdgeId edge;
     private final String run;
     private final String before;
     private final Map<String, Integer> rivals = new HashMap<>();
-    private final Runnable asked;
+    private final Runnable onPing;
     private final BiConsumer<Loss, String> lost;
     private final TopicFollower follower;
     private volatile boolean closing;
@@ -49,12 +49,12 @@ final class LeaseWatch implements AutoCloseable {
     }
 
     private LeaseWatch(
-            EdgesLog log, EdgeId edge, String run, String before, Runnable asked, BiConsumer<Loss, String> lost) {
+            EdgesLog log, EdgeId edge, String run, String before, Runnable onPing, BiConsumer<Loss, String> lost) {
         this.log = log;
         this.edge = edge;
         this.run = run;
         this.before = before;
-        this.asked = asked;
+        this.onPing = onPing;
         this.lost = lost;
         this.follower = log.follower(() -> log.read(this::read));
     }
@@ -66,12 +66,12 @@ final class LeaseWatch implements AutoCloseable {
      * @param run of this process
      * @param before run of the process that had the lease before and did not answer; if it wakes up, it has to end, not
      *     this one
-     * @param asked called when the lease is to be renewed
+     * @param onPing called when the lease is to be renewed
      * @param lost called once, from the thread of the watch, with the reason
      */
     public static LeaseWatch start(
-            EdgesLog log, EdgeId edge, String run, String before, Runnable asked, BiConsumer<Loss, String> lost) {
-        LeaseWatch watch = new LeaseWatch(log, edge, run, before, asked, lost);
+            EdgesLog log, EdgeId edge, String run, String before, Runnable onPing, BiConsumer<Loss, String> lost) {
+        LeaseWatch watch = new LeaseWatch(log, edge, run, before, onPing, lost);
         watch.follower.start();
         return watch;
     }
@@ -86,18 +86,18 @@ final class LeaseWatch implements AutoCloseable {
         return follower;
     }
 
-    private void read(EdgeEvent news) {
-        if (!news.edge().equals(edge) || reason != null || closing) {
+    private void read(EdgeEvent event) {
+        if (!event.edge().equals(edge) || reason != null || closing) {
             return;
         }
         EdgeRegistry.Lease lease = log.registry().lease(edge);
-        switch (news.kind()) {
-            case PING -> asked.run();
+        switch (event.kind()) {
+            case PING -> onPing.run();
             case HEARTBEAT -> {
                 if (lease != null
                         && !lease.run().equals(run)
                         && !lease.run().equals(before)
-                        && rivals.merge(lease.run(), 1, Integer::sum) >= HOLDS) {
+                        && rivals.merge(lease.run(), 1, Integer::sum) >= RIVAL_HEARTBEATS) {
                     lose(Loss.SUPERSEDED, "it runs on host " + lease.host() + " now");
                 }
             }

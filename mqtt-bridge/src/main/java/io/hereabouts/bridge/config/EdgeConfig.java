@@ -145,13 +145,13 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
     }
 
     /** Whether a session outlives the process of the edge. */
-    public boolean keepsSessions() {
+    public boolean persistsSessions() {
         return mqtt.sessions().isPresent();
     }
 
     /** Messages that the broker must be able to queue for a client: the edge's deliveries and plain messages. */
     public int queueLimit() {
-        return (keepsSessions() ? queues.messages() : queues.window()) + mqtt.plainQueue();
+        return (persistsSessions() ? queues.messages() : queues.window()) + mqtt.plainQueue();
     }
 
     /** Begins with the defaults, listening on any free port of localhost. */

@@ -18,17 +18,17 @@ final class EdgeIds {
     /**
      * The edge's id.
      *
-     * @param folder where a generated id is kept; created if it is missing
+     * @param directory where a generated id is kept; created if it is missing
      */
-    public static EdgeId of(StackSettings settings, Path folder) throws IOException {
+    public static EdgeId of(StackSettings settings, Path directory) throws IOException {
         if (settings.edge().id().isPresent()) {
             return EdgeId.of(settings.edge().id().get());
         }
-        Path file = folder.resolve("edge-id");
+        Path file = directory.resolve("edge-id");
         if (!Files.exists(file)) {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             // moved into place whole: a crash leaves no empty name behind
-            Path fresh = Files.createTempFile(folder, "edge-id", null);
+            Path fresh = Files.createTempFile(directory, "edge-id", null);
             Files.writeString(fresh, "edge-" + UUID.randomUUID());
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
         }

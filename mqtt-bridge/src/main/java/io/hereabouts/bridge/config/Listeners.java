@@ -137,10 +137,10 @@ public record Listeners(
     private static Optional<Tls> tls(StackSettings.Tls settings, List<String> problems) {
         Optional<Store> keystore =
                 store("keystore", settings.keystore(), settings.keystorePasswordFile(), true, problems);
-        boolean asked = settings.clientCertificate() != StackSettings.ClientCertificate.NONE;
+        boolean requested = settings.clientCertificate() != StackSettings.ClientCertificate.NONE;
         Optional<Store> truststore =
-                store("truststore", settings.truststore(), settings.truststorePasswordFile(), asked, problems);
-        if (settings.userFromCertificate() && !asked) {
+                store("truststore", settings.truststore(), settings.truststorePasswordFile(), requested, problems);
+        if (settings.userFromCertificate() && !requested) {
             problems.add("mqtt.tls.user-from-certificate is 'true' but mqtt.tls.client-certificate is 'none'");
         }
         return keystore.map(store -> new Tls(
@@ -148,7 +148,7 @@ public record Listeners(
                 settings.keyPasswordFile()
                         .flatMap(file -> secret("mqtt.tls.key-password-file", file, problems))
                         .orElse(store.password()),
-                asked ? truststore : Optional.empty(),
+                requested ? truststore : Optional.empty(),
                 settings.clientCertificate()));
     }
 

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 public final class BackpressureBudget {
 
     /** Publications that may be on their way to other edges before the edge stops reading. */
-    private static final int MOST_LEAVING = 8_000;
+    private static final int MAX_REROUTING = 8_000;
 
     private final long maxBytes;
-    private final TreeMap<Long, Integer> leaving = new TreeMap<>();
-    private int leavingCount;
+    private final TreeMap<Long, Integer> rerouting = new TreeMap<>();
+    private int reroutingCount;
     private long bytes;
-    private long keptByNobody;
-    private @Nullable CompletableFuture<Void> room;
+    private long transientBytes;
+    private @Nullable CompletableFuture<Void> capacity;
 
     /**
      * @param maxBytes bytes that may wait for the broker, of all clients together, before the edge stops reading; and
@@ -31,14 +31,14 @@ public final class BackpressureBudget {
     }
 
     /** So many bytes more wait. */
-    void waits(long more) {
-        bytes += more;
-        openIfRoom();
+    void addPersistent(long delta) {
+        bytes += delta;
+        resumeIfCapacity();
     }
 
     /** So many bytes more wait that are in memory only. */
-    void waitsUnkept(long more) {
-        keptByNobody += more;
+    void addTransient(long delta) {
+        transientBytes += delta;
     }
 
     /**
@@ -47,7 +47,7 @@ public final class BackpressureBudget {
      * switches, 1998).
      */
     long free() {
-        return maxBytes - keptByNobody;
+        return maxBytes - transientBytes;
     }
 
     /**
@@ -56,39 +56,39 @@ public final class BackpressureBudget {
      * @param offset of its record
      * @param done completed on the owner's thread
      */
-    public void leaves(long offset, CompletableFuture<Void> done) {
-        leaving.merge(offset, 1, Integer::sum);
-        leavingCount++;
+    public void addReroute(long offset, CompletableFuture<Void> done) {
+        rerouting.merge(offset, 1, Integer::sum);
+        reroutingCount++;
         var unused = done.whenComplete((all, failure) -> {
-            leaving.computeIfPresent(offset, (at, count) -> count == 1 ? null : count - 1);
-            leavingCount--;
-            openIfRoom();
+            rerouting.computeIfPresent(offset, (at, count) -> count == 1 ? null : count - 1);
+            reroutingCount--;
+            resumeIfCapacity();
         });
     }
 
     /** The lowest offset of what is on its way to another edge; {@link Long#MAX_VALUE} if there is none. */
-    public long lowestLeaving() {
-        return leaving.isEmpty() ? Long.MAX_VALUE : leaving.firstKey();
+    public long lowestRerouting() {
+        return rerouting.isEmpty() ? Long.MAX_VALUE : rerouting.firstKey();
     }
 
     /** Done when more may be read; any thread may wait for it. */
-    public CompletableFuture<Void> room() {
-        if (hasRoom()) {
+    public CompletableFuture<Void> capacity() {
+        if (hasCapacity()) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> awaited = room == null ? new CompletableFuture<>() : room;
-        room = awaited;
+        CompletableFuture<Void> awaited = capacity == null ? new CompletableFuture<>() : capacity;
+        capacity = awaited;
         return awaited;
     }
 
-    private boolean hasRoom() {
-        return bytes <= maxBytes && leavingCount <= MOST_LEAVING;
+    private boolean hasCapacity() {
+        return bytes <= maxBytes && reroutingCount <= MAX_REROUTING;
     }
 
-    private void openIfRoom() {
-        CompletableFuture<Void> awaited = room;
-        if (awaited != null && hasRoom()) {
-            room = null;
+    private void resumeIfCapacity() {
+        CompletableFuture<Void> awaited = capacity;
+        if (awaited != null && hasCapacity()) {
+            capacity = null;
             awaited.complete(null);
         }
     }

@@ -21,7 +21,7 @@ public interface Broker {
     CompletionStage<Boolean> deliver(OutboundPublish message, long token);
 
     /** Has the broker look into the queue of a client, unless it waits for the client to acknowledge something. */
-    void remind(String client);
+    void pollQueue(String client);
 
     /**
      * Hands a message to all that have subscribed to its topic, and retains it if it says so; calls from one thread
@@ -40,7 +40,7 @@ public interface Broker {
     CompletionStage<Void> retain(Publication message, long expiresAt);
 
     /** Forgets what is retained on a topic, if anything is. */
-    CompletionStage<Void> retainNothing(String topic);
+    CompletionStage<Void> clearRetained(String topic);
 
     /**
      * Tells a client the status of its neighborhood, at QoS 1 if it subscribed so.

@@ -33,7 +33,7 @@ final class CheckpointWriter {
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
-    private static final Duration LAST = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** So many batches may be under way before the next is read. */
     private static final int MAX_STEPS = 16;
@@ -41,7 +41,7 @@ final class CheckpointWriter {
     /** About how far apart, in offsets, the positions are that are remembered while a client is behind. */
     private static final long SPACING = 500;
 
-    private record Step(Map<TopicPartition, Long> positions, BatchResult taken) {
+    private record Step(Map<TopicPartition, Long> positions, BatchResult result) {
         long at() {
             return positions.values().stream().mapToLong(Long::longValue).sum();
         }
@@ -49,8 +49,8 @@ final class CheckpointWriter {
 
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Set<TopicPartition> partitions;
-    private final Supplier<UncommittedOffsets> behind;
-    private final Deque<Step> underWay = new ArrayDeque<>();
+    private final Supplier<UncommittedOffsets> uncommitted;
+    private final Deque<Step> inFlight = new ArrayDeque<>();
     private final Deque<Step> done = new ArrayDeque<>();
     private ConsumerCheckpoint resumed = new ConsumerCheckpoint(0, "");
     private @Nullable Map<TopicPartition, OffsetAndMetadata> committed;
@@ -58,16 +58,16 @@ final class CheckpointWriter {
 
     /**
      * @param consumer with a group of its own, and these partitions assigned
-     * @param behind what the broker does not have yet of all that was handed over; used for topics with one partition
+     * @param uncommitted what the broker does not have yet of all that was handed over; used for topics with one partition
      *     only
      */
     CheckpointWriter(
             KafkaConsumer<byte[], byte[]> consumer,
             Collection<TopicPartition> partitions,
-            Supplier<UncommittedOffsets> behind) {
+            Supplier<UncommittedOffsets> uncommitted) {
         this.consumer = consumer;
         this.partitions = Set.copyOf(partitions);
-        this.behind = behind;
+        this.uncommitted = uncommitted;
     }
 
     /**
@@ -94,8 +94,8 @@ final class CheckpointWriter {
 
     /** Records where reading begins, so that a run that is killed at once can be continued from there. */
     void begin() {
-        CompletableFuture<Void> already = CompletableFuture.completedFuture(null);
-        done.add(new Step(positions(), new BatchResult(already, already, resumed.marks())));
+        CompletableFuture<Void> completed = CompletableFuture.completedFuture(null);
+        done.add(new Step(positions(), new BatchResult(completed, completed, resumed.watermarks())));
         consumer.commitSync(offsets(positions(), resumed));
     }
 
@@ -105,26 +105,26 @@ final class CheckpointWriter {
     }
 
     /** The records before the consumer's position have been handed over. */
-    void handedOver(BatchResult taken) {
-        underWay.add(new Step(positions(), taken));
+    void dispatched(BatchResult result) {
+        inFlight.add(new Step(positions(), result));
     }
 
     /**
      * Records how far the broker has everything, if that has changed and it is time to. Waits if the broker has too
      * much to catch up with.
      *
-     * @param atMost how long to wait
+     * @param timeout how long to wait
      * @return false if the broker has to catch up before more is read
      */
-    boolean mayGoOn(Duration atMost) {
-        Step first = underWay.peek();
-        if (first != null && underWay.size() >= MAX_STEPS) {
-            await(first.taken().done(), atMost);
+    boolean mayPoll(Duration timeout) {
+        Step first = inFlight.peek();
+        if (first != null && inFlight.size() >= MAX_STEPS) {
+            await(first.result().done(), timeout);
         }
         advance();
         if (System.nanoTime() - committedAt >= INTERVAL.toNanos()) {
             committedAt = System.nanoTime();
-            Map<TopicPartition, OffsetAndMetadata> offsets = point();
+            Map<TopicPartition, OffsetAndMetadata> offsets = checkpoint();
             if (!offsets.isEmpty() && !offsets.equals(committed)) {
                 committed = offsets;
                 consumer.commitAsync(offsets, (all, failure) -> {
@@ -135,7 +135,7 @@ final class CheckpointWriter {
                 });
             }
         }
-        return underWay.size() < MAX_STEPS;
+        return inFlight.size() < MAX_STEPS;
     }
 
     /**
@@ -144,14 +144,14 @@ final class CheckpointWriter {
      * @param last completes when the broker has all that it will be handed
      */
     void end(CompletableFuture<Void> last) {
-        long until = System.nanoTime() + LAST.toNanos();
-        await(last, LAST);
-        for (Step first = underWay.peek(); first != null && System.nanoTime() < until; first = underWay.peek()) {
-            await(first.taken().done(), LAST);
+        long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+        await(last, CLOSE_TIMEOUT);
+        for (Step first = inFlight.peek(); first != null && System.nanoTime() < deadline; first = inFlight.peek()) {
+            await(first.result().done(), CLOSE_TIMEOUT);
             advance();
         }
         try {
-            commitNow(point());
+            commitNow(checkpoint());
         } catch (KafkaException e) {
             LOG.warn("how far deliveries came is not in Kafka, the last ones will be repeated: {}", e.toString());
         }
@@ -162,17 +162,17 @@ final class CheckpointWriter {
             return;
         }
         try {
-            consumer.commitSync(offsets, LAST);
+            consumer.commitSync(offsets, CLOSE_TIMEOUT);
         } catch (WakeupException e) {
             // the wake-up that was meant to end the reading came late
-            consumer.commitSync(offsets, LAST);
+            consumer.commitSync(offsets, CLOSE_TIMEOUT);
         }
     }
 
     /** Returns when it is done or has failed, or when the time is over. */
-    static void await(CompletableFuture<Void> what, Duration atMost) {
+    static void await(CompletableFuture<Void> future, Duration timeout) {
         try {
-            what.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("the broker has not got it: {}", e.toString());
         } catch (InterruptedException e) {
@@ -185,14 +185,14 @@ final class CheckpointWriter {
      * take, which was counted as dropped.
      */
     private void advance() {
-        for (Step step = underWay.peek(); step != null && step.taken().done().isDone(); step = underWay.peek()) {
-            done.add(underWay.remove());
-            thinOut();
+        for (Step step = inFlight.peek(); step != null && step.result().done().isDone(); step = inFlight.peek()) {
+            done.add(inFlight.remove());
+            compact();
         }
     }
 
     /** Keeps the last position, and some of those before it. */
-    private void thinOut() {
+    private void compact() {
         if (done.size() >= 3) {
             Step last = done.removeLast();
             Step middle = done.removeLast();
@@ -207,12 +207,12 @@ final class CheckpointWriter {
      * The offsets to be committed; empty if there are none. While an earlier run had come further than this one, its
      * record stays.
      */
-    private Map<TopicPartition, OffsetAndMetadata> point() {
+    private Map<TopicPartition, OffsetAndMetadata> checkpoint() {
         Step last = done.peekLast();
         if (last == null || last.at() < resumed.read()) {
             return Map.of();
         }
-        UncommittedOffsets now = behind.get();
+        UncommittedOffsets now = uncommitted.get();
         long lowest = now.lowest();
         Step upTo = null;
         while (!done.isEmpty() && done.getFirst().at() <= lowest) {
@@ -223,9 +223,9 @@ final class CheckpointWriter {
         }
         done.addFirst(upTo);
         // also while no client is behind: what is on its way to another edge may hold the offset back
-        ConsumerCheckpoint point =
-                new ConsumerCheckpoint(upTo.at(), upTo.taken().marks()).with(last.at(), now.clients());
-        return offsets(upTo.positions(), point);
+        ConsumerCheckpoint checkpoint =
+                new ConsumerCheckpoint(upTo.at(), upTo.result().watermarks()).with(last.at(), now.clients());
+        return offsets(upTo.positions(), checkpoint);
     }
 
     private Map<TopicPartition, Long> positions() {
@@ -235,10 +235,10 @@ final class CheckpointWriter {
     }
 
     private static Map<TopicPartition, OffsetAndMetadata> offsets(
-            Map<TopicPartition, Long> positions, ConsumerCheckpoint point) {
+            Map<TopicPartition, Long> positions, ConsumerCheckpoint checkpoint) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         positions.forEach(
-                (partition, position) -> offsets.put(partition, new OffsetAndMetadata(position, point.text())));
+                (partition, position) -> offsets.put(partition, new OffsetAndMetadata(position, checkpoint.text())));
         return offsets;
     }
 }

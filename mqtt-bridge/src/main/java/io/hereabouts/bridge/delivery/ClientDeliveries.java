@@ -20,13 +20,13 @@ public final class ClientDeliveries {
     /** What is to be done, and what has been found out. */
     public interface Output {
         /**
-         * Hand the message to the broker. Then {@link #notTaken} has to be called, or {@link #written} and
-         * {@link #acknowledged}, and where the broker keeps sessions {@link #taken}, too.
+         * Hand the message to the broker. Then {@link #rejected} has to be called, or {@link #written} and
+         * {@link #acknowledged}, and where the broker keeps sessions {@link #enqueued}, too.
          */
         void send(OutboundPublish message, long token);
 
         /** The broker writes the message to the client now. */
-        void handedOver(OutboundPublish message, long now);
+        void transmitted(OutboundPublish message, long now);
 
         void delivered(int qos);
 
@@ -38,7 +38,7 @@ public final class ClientDeliveries {
          *
          * @param reason why the client does not get it
          */
-        void left(OutboundPublish message, DropReason reason, long now);
+        void reassign(OutboundPublish message, DropReason reason, long now);
 
         /**
          * A connected client does not keep up: a copy was dropped for lack of room. Not called again until the client
@@ -52,9 +52,9 @@ public final class ClientDeliveries {
 
     private final Output output;
     private final DeliveryBounds bounds;
-    private final BackpressureBudget staging;
+    private final BackpressureBudget budget;
     private final long lastToken;
-    private final FairScheduler turns;
+    private final FairScheduler scheduler;
     private final Map<String, ClientWindows> clients = new HashMap<>();
     private @Nullable CompletableFuture<Void> end;
 
@@ -62,20 +62,20 @@ public final class ClientDeliveries {
      * @param lastToken tokens grow from here; they must not repeat those of an earlier run, which the broker may still
      *     have
      */
-    public ClientDeliveries(Output output, DeliveryBounds bounds, BackpressureBudget staging, long lastToken) {
+    public ClientDeliveries(Output output, DeliveryBounds bounds, BackpressureBudget budget, long lastToken) {
         this.output = output;
         this.bounds = bounds;
-        this.staging = staging;
+        this.budget = budget;
         this.lastToken = lastToken;
-        this.turns = new FairScheduler(
-                bounds.kept().map(DeliveryBounds.Kept::handing).orElse(1));
+        this.scheduler = new FairScheduler(
+                bounds.persistent().map(DeliveryBounds.Persistent::maxEnqueuing).orElse(1));
     }
 
     /** @param maxPacketBytes the largest packet that the client takes */
     public void connected(String name, long maxPacketBytes, long now) {
         ClientWindows client = client(name);
         client.connected = true;
-        dropped(DropReason.EXPIRED, client.forgetNotResent(now));
+        dropped(DropReason.EXPIRED, client.evictNotResent(now));
         // a queue that filled up while the client was away does not mean that it is slow
         client.overflowed = client.window(1).inFlight() + client.window(1).waiting() > 0;
         client.maxPacketBytes = maxPacketBytes;
@@ -102,14 +102,14 @@ public final class ClientDeliveries {
         }
         for (Evicted<OutboundPublish> each : client.all.get(1).clear()) {
             OutboundPublish message = each.message();
-            if (message.isShared() && !(message.copy().qos() == 2 && each.written())) {
-                output.left(message, DropReason.SESSION_ENDED, now);
+            if (message.isShared() && !(message.recipient().qos() == 2 && each.written())) {
+                output.reassign(message, DropReason.SESSION_ENDED, now);
             } else {
                 output.dropped(message, DropReason.SESSION_ENDED);
             }
         }
         dropped(DropReason.SESSION_ENDED, messages(client.all.get(0).clear()));
-        serve(now);
+        schedule(now);
         endIfDone();
     }
 
@@ -124,41 +124,41 @@ public final class ClientDeliveries {
      * @param before how many copies of the same publication were offered before it
      */
     public void offer(OutboundPublish message, int before, long now) {
-        int qos = message.copy().qos();
-        ClientWindows client = client(message.copy().client());
+        int qos = message.recipient().qos();
+        ClientWindows client = client(message.recipient().client());
         if (qos == 0 && !client.connected) {
-            missed(message);
+            dropOffline(message);
             return;
         }
-        if (!client.takes(message, bounds.names())) {
+        if (!client.fitsMaxPacketSize(message, bounds.names())) {
             output.dropped(message, DropReason.PACKET_TOO_LARGE);
             return;
         }
         DeliveryWindow<OutboundPublish> w = client.window(qos);
-        dropped(DropReason.EXPIRED, client.forgetExpired(w, message.bytes(), now));
-        List<OutboundPublish> givenUp = bounds.discardsOldest() ? w.makeRoom(message.bytes()) : List.of();
-        dropped(DropReason.CLIENT_QUEUE_FULL, givenUp);
+        dropped(DropReason.EXPIRED, client.evictExpired(w, message.bytes(), now));
+        List<OutboundPublish> evicted = bounds.discardsOldest() ? w.evictFor(message.bytes()) : List.of();
+        dropped(DropReason.CLIENT_QUEUE_FULL, evicted);
         Offered offered = w.offer(message, message.bytes());
         if (offered == Offered.DROPPED) {
             output.dropped(message, DropReason.CLIENT_QUEUE_FULL);
         }
-        if ((offered == Offered.DROPPED || !givenUp.isEmpty()) && !message.retained()) {
-            overflows(message.copy().client(), client);
+        if ((offered == Offered.DROPPED || !evicted.isEmpty()) && !message.retained()) {
+            notifyOverflow(message.recipient().client(), client);
         }
-        if (w.takesTurns() && offered != Offered.DROPPED) {
-            client.turn = turns.joins(message.copy().client(), before, client.turn);
-            serve(now);
+        if (w.isScheduled() && offered != Offered.DROPPED) {
+            client.slot = scheduler.schedule(message.recipient().client(), before, client.slot);
+            schedule(now);
         } else if (offered == Offered.SEND) {
             pump(w, now);
         }
     }
 
     /** A copy of QoS 0 from a time at which its client had no connection to this process. */
-    public void missed(OutboundPublish message) {
+    public void dropOffline(OutboundPublish message) {
         output.dropped(message, DropReason.OFFLINE);
     }
 
-    private void overflows(String name, ClientWindows client) {
+    private void notifyOverflow(String name, ClientWindows client) {
         if (client.connected && !client.overflowed) {
             client.overflowed = true;
             output.overflowed(name);
@@ -175,9 +175,9 @@ public final class ClientDeliveries {
         w.progressAt = now;
         DeliveryWindow.Written<OutboundPublish> written = w.written(token);
         if (written.message() != null) {
-            output.handedOver(written.message(), now);
+            output.transmitted(written.message(), now);
         }
-        droppedByBroker(written.passedOver(), now);
+        droppedByBroker(written.skipped(), now);
         if (qos == 0 && w.done(token) != null) {
             output.delivered(0);
         }
@@ -191,12 +191,12 @@ public final class ClientDeliveries {
     }
 
     /** The broker has taken a message of QoS 1 or 2, and keeps it. */
-    public void taken(String name, long token, long now) {
+    public void enqueued(String name, long token, long now) {
         ClientWindows client = clients.get(name);
         if (client != null) {
-            client.window(1).taken(token);
+            client.window(1).enqueued(token);
             if (bounds.discardsOldest()) {
-                bounds.kept().ifPresent(kept -> forgetOldest(name, client, kept.queue(), now));
+                bounds.persistent().ifPresent(persistent -> evictOldest(name, client, persistent.queue(), now));
             }
             pump(client.window(1), now);
         }
@@ -204,12 +204,12 @@ public final class ClientDeliveries {
     }
 
     /** The broker drops the oldest of more than {@code queue} messages, and does not say so. */
-    private void forgetOldest(String name, ClientWindows client, int queue, long now) {
+    private void evictOldest(String name, ClientWindows client, int queue, long now) {
         // the edge may not have heard yet of what the broker has written to a connected client
-        List<OutboundPublish> gone = client.window(1).forgetBeyond(client.connected ? 2 * queue : queue);
-        droppedByBroker(gone, now);
-        if (!gone.isEmpty()) {
-            overflows(name, client);
+        List<OutboundPublish> evicted = client.window(1).evictBeyond(client.connected ? 2 * queue : queue);
+        droppedByBroker(evicted, now);
+        if (!evicted.isEmpty()) {
+            notifyOverflow(name, client);
         }
     }
 
@@ -219,7 +219,7 @@ public final class ClientDeliveries {
         OutboundPublish message = client == null ? null : client.window(1).done(token);
         if (client != null && message != null) {
             client.window(1).progressAt = now;
-            output.delivered(message.copy().qos());
+            output.delivered(message.recipient().qos());
             pump(client.window(1), now);
             if (client.window(1).inFlight() == 0) {
                 client.overflowed = false;
@@ -228,12 +228,12 @@ public final class ClientDeliveries {
     }
 
     /** The broker did not take the message. */
-    public void notTaken(String name, int qos, long token, long now) {
+    public void rejected(String name, int qos, long token, long now) {
         ClientWindows client = clients.get(name);
         OutboundPublish message = client == null ? null : client.window(qos).done(token);
         if (client != null && message != null) {
             if (message.isShared()) {
-                output.left(message, DropReason.NOT_SUBSCRIBED, now);
+                output.reassign(message, DropReason.NOT_SUBSCRIBED, now);
             } else {
                 output.dropped(message, DropReason.NOT_SUBSCRIBED);
             }
@@ -244,15 +244,15 @@ public final class ClientDeliveries {
 
     /** Another extension has kept the message from the client after it was reported as written. */
     public void prevented(String name, long token, long now) {
-        left(name, 1, token, DropReason.PREVENTED, now);
+        drop(name, 1, token, DropReason.PREVENTED, now);
     }
 
     /** The message expired on its way from the broker's queue to the client. */
     public void expired(String name, int qos, long token, long now) {
-        left(name, qos, token, DropReason.EXPIRED, now);
+        drop(name, qos, token, DropReason.EXPIRED, now);
     }
 
-    private void left(String name, int qos, long token, DropReason reason, long now) {
+    private void drop(String name, int qos, long token, DropReason reason, long now) {
         ClientWindows client = clients.get(name);
         OutboundPublish message = client == null ? null : client.window(qos).done(token);
         if (client != null && message != null) {
@@ -265,8 +265,8 @@ public final class ClientDeliveries {
     public void tick(long now) {
         clients.forEach((name, client) -> {
             for (DeliveryWindow<OutboundPublish> w : client.all) {
-                if (client.stalls(w, now)) {
-                    sendOneBeyond(w, now);
+                if (client.isStalled(w, now)) {
+                    sendProbe(w, now);
                     if (w.inFlight() > 0) {
                         output.stalled(name);
                     }
@@ -275,15 +275,15 @@ public final class ClientDeliveries {
         });
     }
 
-    private void sendOneBeyond(DeliveryWindow<OutboundPublish> w, long now) {
-        List<Ready<OutboundPublish>> next = w.takeOneBeyond();
+    private void sendProbe(DeliveryWindow<OutboundPublish> w, long now) {
+        List<Ready<OutboundPublish>> next = w.takeProbe();
         while (!next.isEmpty() && !send(w, next, now)) {
-            next = w.takeOneBeyond();
+            next = w.takeProbe();
         }
     }
 
     /** The clients that are not connected; the sessions of some may have ended. */
-    public List<String> away() {
+    public List<String> offlineClients() {
         return clients.entrySet().stream()
                 .filter(client -> !client.getValue().connected)
                 .map(Map.Entry::getKey)
@@ -294,15 +294,15 @@ public final class ClientDeliveries {
      * The clients for which the broker has not yet taken everything that was read from Kafka, each with the lowest
      * offset that is missing.
      */
-    public Map<String, Long> behind() {
-        Map<String, Long> behind = new HashMap<>();
+    public Map<String, Long> lagging() {
+        Map<String, Long> lagging = new HashMap<>();
         clients.forEach((name, client) -> client.window(1)
-                .untaken()
+                .notEnqueued()
                 .mapToLong(message -> message.origin().offset())
                 .min()
-                .ifPresent(lowest -> behind.put(name, lowest)));
-        behind.values().removeIf(lowest -> lowest == OutboundPublish.NOT_READ);
-        return behind;
+                .ifPresent(lowest -> lagging.put(name, lowest)));
+        lagging.values().removeIf(lowest -> lowest == OutboundPublish.NOT_READ);
+        return lagging;
     }
 
     /** Hands nothing more to the broker; completes when the broker has taken what it was handed before. */
@@ -314,7 +314,7 @@ public final class ClientDeliveries {
     }
 
     private void endIfDone() {
-        if (end != null && clients.values().stream().allMatch(c -> c.window(1).handing() == 0)) {
+        if (end != null && clients.values().stream().allMatch(c -> c.window(1).enqueuing() == 0)) {
             end.complete(null);
         }
     }
@@ -345,13 +345,13 @@ public final class ClientDeliveries {
         messages.forEach(message -> output.dropped(message, reason));
     }
 
-    private static List<OutboundPublish> messages(List<Evicted<OutboundPublish>> forgotten) {
-        return forgotten.stream().map(Evicted::message).toList();
+    private static List<OutboundPublish> messages(List<Evicted<OutboundPublish>> evicted) {
+        return evicted.stream().map(Evicted::message).toList();
     }
 
     /** Gives a broker that keeps sessions as many copies as it may be taking, client by client in turn. */
-    private void serve(long now) {
-        for (String name = nextTurn(); name != null; name = nextTurn()) {
+    private void schedule(long now) {
+        for (String name = nextScheduled(); name != null; name = nextScheduled()) {
             ClientWindows client = clients.get(name);
             if (client != null) {
                 send(client.window(1), client.window(1).takeReady(), now);
@@ -359,13 +359,13 @@ public final class ClientDeliveries {
         }
     }
 
-    private @Nullable String nextTurn() {
-        return end == null ? turns.next() : null;
+    private @Nullable String nextScheduled() {
+        return end == null ? scheduler.next() : null;
     }
 
     private void pump(DeliveryWindow<OutboundPublish> w, long now) {
-        if (w.takesTurns()) {
-            serve(now);
+        if (w.isScheduled()) {
+            schedule(now);
         } else if (end == null) {
             for (List<Ready<OutboundPublish>> all = w.takeReady(); !all.isEmpty(); all = w.takeReady()) {
                 send(w, all, now);
@@ -390,11 +390,11 @@ public final class ClientDeliveries {
     }
 
     private ClientWindows client(String name) {
-        return clients.computeIfAbsent(name, n -> new ClientWindows(bounds, staging, turns, lastToken));
+        return clients.computeIfAbsent(name, n -> new ClientWindows(bounds, budget, scheduler, lastToken));
     }
 
     /** What all clients may have waiting together. */
     BackpressureBudget budget() {
-        return staging;
+        return budget;
     }
 }

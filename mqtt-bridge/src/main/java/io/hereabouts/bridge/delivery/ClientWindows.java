@@ -10,7 +10,7 @@ import java.util.List;
 final class ClientWindows {
 
     /** MQTT's limit: such a client takes anything. */
-    static final long LARGEST_PACKET = 268_435_460L;
+    static final long MAX_PACKET_BYTES = 268_435_460L;
 
     /** HiveMQ drops QoS 0 beyond 5 MiB for a client, and reckons with more for a message than the edge does. */
     private static final long QOS_0_BYTES = 3L << 20;
@@ -22,7 +22,7 @@ final class ClientWindows {
     private static final long REMOVED_MILLIS = 1_200_000;
 
     /** How often to look for what has expired: each time it looks at every copy. */
-    private static final long LOOK_MILLIS = 60_000;
+    private static final long EXPIRY_CHECK_MILLIS = 60_000;
 
     /**
      * A connected client gets one message beyond a window that has made no progress for so long, and another each time
@@ -33,23 +33,23 @@ final class ClientWindows {
     final List<DeliveryWindow<OutboundPublish>> all;
     boolean connected;
     boolean overflowed;
-    long maxPacketBytes = LARGEST_PACKET;
+    long maxPacketBytes = MAX_PACKET_BYTES;
     /** The turn of the copy that was queued last; see {@link FairScheduler}. */
-    long turn = -1;
+    long slot = -1;
 
-    ClientWindows(DeliveryBounds bounds, BackpressureBudget staging, FairScheduler turns, long lastToken) {
+    ClientWindows(DeliveryBounds bounds, BackpressureBudget budget, FairScheduler scheduler, long lastToken) {
         DeliveryWindow<OutboundPublish> qos0 =
-                DeliveryWindow.waitingHere(bounds.window(), QOS_0_BYTES, bounds.maxBytes(), lastToken, staging);
-        DeliveryWindow<OutboundPublish> others = bounds.kept()
-                .map(kept -> DeliveryWindow.waitingThere(
-                        bounds.discardsOldest() ? UNBOUNDED : kept.queue(),
+                DeliveryWindow.bufferedInBridge(bounds.window(), QOS_0_BYTES, bounds.maxBytes(), lastToken, budget);
+        DeliveryWindow<OutboundPublish> others = bounds.persistent()
+                .map(persistent -> DeliveryWindow.bufferedInBroker(
+                        bounds.discardsOldest() ? UNBOUNDED : persistent.queue(),
                         bounds.maxBytes(),
                         lastToken,
-                        OutboundPublish::noted,
-                        staging,
-                        turns))
-                .orElseGet(() -> DeliveryWindow.waitingHere(
-                        bounds.window(), Long.MAX_VALUE, bounds.maxBytes(), lastToken, staging));
+                        OutboundPublish::stripped,
+                        budget,
+                        scheduler))
+                .orElseGet(() -> DeliveryWindow.bufferedInBridge(
+                        bounds.window(), Long.MAX_VALUE, bounds.maxBytes(), lastToken, budget));
         all = List.of(qos0, others);
     }
 
@@ -57,36 +57,37 @@ final class ClientWindows {
         return all.get(Math.min(1, qos));
     }
 
-    boolean takes(OutboundPublish message, UserPropertyNames names) {
-        return maxPacketBytes >= LARGEST_PACKET || PacketSize.of(message, names) <= maxPacketBytes;
+    boolean fitsMaxPacketSize(OutboundPublish message, UserPropertyNames names) {
+        return maxPacketBytes >= MAX_PACKET_BYTES || PacketSize.of(message, names) <= maxPacketBytes;
     }
 
     /** Whether the window has made no progress for a while; says so again when as long has passed again. */
-    boolean stalls(DeliveryWindow<OutboundPublish> w, long now) {
-        boolean stalls = connected && now - w.progressAt >= STALLED_MILLIS;
-        if (stalls) {
+    boolean isStalled(DeliveryWindow<OutboundPublish> w, long now) {
+        boolean stalled = connected && now - w.progressAt >= STALLED_MILLIS;
+        if (stalled) {
             w.progressAt = now;
         }
-        return stalls;
+        return stalled;
     }
 
     /** Forgets what has expired in a window that has no room for so many bytes more. Returns it. */
-    List<OutboundPublish> forgetExpired(DeliveryWindow<OutboundPublish> w, long bytes, long now) {
-        if (w.fits(bytes) || now - w.lookedAt < LOOK_MILLIS) {
+    List<OutboundPublish> evictExpired(DeliveryWindow<OutboundPublish> w, long bytes, long now) {
+        if (w.fits(bytes) || now - w.expiryCheckedAt < EXPIRY_CHECK_MILLIS) {
             return List.of();
         }
-        w.lookedAt = now;
-        return w.forget(waits -> waits.expiresAt() <= now, kept -> kept.expiresAt() <= now - REMOVED_MILLIS);
+        w.expiryCheckedAt = now;
+        return w.evict(
+                buffered -> buffered.expiresAt() <= now, persistent -> persistent.expiresAt() <= now - REMOVED_MILLIS);
     }
 
     /**
      * Forgets what an earlier connection left unacknowledged at QoS 1, if it has expired. The broker does not send it
      * again, and may have removed it without a word. Returns it.
      */
-    List<OutboundPublish> forgetNotResent(long now) {
+    List<OutboundPublish> evictNotResent(long now) {
         return window(1)
-                .forgetWritten(message ->
-                        Expiry.isTooLate(message.expiresAt(), message.copy().qos(), /* sentBefore= */ true, now));
+                .evictWritten(message -> Expiry.isTooLate(
+                        message.expiresAt(), message.recipient().qos(), /* sentBefore= */ true, now));
     }
 
     int inFlight() {

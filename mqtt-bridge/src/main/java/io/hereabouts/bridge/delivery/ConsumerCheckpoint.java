@@ -12,25 +12,25 @@ import java.util.stream.Stream;
  *
  * @param offset from which reading goes on
  * @param read at least {@code offset}
- * @param marks what was seen before {@code offset}, as {@link DeliveryDeduplicator#marks} has it
- * @param behind for each client that is behind, the offset before which it has everything. The key is the hash of the
+ * @param watermarks what was seen before {@code offset}, as {@link DeliveryDeduplicator#watermarks} has it
+ * @param lagging for each client that is behind, the offset before which it has everything. The key is the hash of the
  *     client id: two clients with the same hash both get again what one of them lacks
  */
-record ConsumerCheckpoint(long offset, long read, String marks, Map<Integer, Long> behind) {
+record ConsumerCheckpoint(long offset, long read, String watermarks, Map<Integer, Long> lagging) {
 
     /** The longest text that is written with an offset; by default Kafka takes little more. */
     static final int MAX_CHARS = 4_000;
 
     private static final int RADIX = Character.MAX_RADIX;
-    private static final String BEHIND = ";";
+    private static final String LAGGING_SEPARATOR = ";";
 
     /** A point at which no client is behind. */
-    public ConsumerCheckpoint(long offset, String marks) {
-        this(offset, offset, marks, Map.of());
+    public ConsumerCheckpoint(long offset, String watermarks) {
+        this(offset, offset, watermarks, Map.of());
     }
 
     public ConsumerCheckpoint {
-        behind = Map.copyOf(behind);
+        lagging = Map.copyOf(lagging);
     }
 
     /**
@@ -44,35 +44,36 @@ record ConsumerCheckpoint(long offset, long read, String marks, Map<Integer, Lon
         clients.forEach((client, at) -> byHash.merge(client.hashCode(), at, Math::min));
         List<Map.Entry<Integer, Long>> furthestFirst =
                 byHash.entrySet().stream().sorted(Map.Entry.comparingByValue()).toList();
-        Map<Integer, Long> noted = new HashMap<>();
+        Map<Integer, Long> recorded = new HashMap<>();
         long upTo = Math.max(offset, readUpTo);
-        int chars = marks.length() + BEHIND.length() + delta(upTo).length();
+        int chars =
+                watermarks.length() + LAGGING_SEPARATOR.length() + delta(upTo).length();
         for (Map.Entry<Integer, Long> next : furthestFirst) {
             chars += entry(next.getKey(), next.getValue()).length() + 1;
             if (chars > MAX_CHARS) {
                 upTo = Math.max(offset, next.getValue());
                 break;
             }
-            noted.put(next.getKey(), next.getValue());
+            recorded.put(next.getKey(), next.getValue());
         }
-        return new ConsumerCheckpoint(offset, upTo, marks, noted);
+        return new ConsumerCheckpoint(offset, upTo, watermarks, recorded);
     }
 
     /** Whether the client has already got what the record at this offset has for it. */
-    public boolean isHad(String client, long at) {
-        return at < behind.getOrDefault(client.hashCode(), read);
+    public boolean hasProcessed(String client, long at) {
+        return at < lagging.getOrDefault(client.hashCode(), read);
     }
 
     /** The point as text for {@link #parse}, without the offset. */
     public String text() {
         if (read == offset) {
-            return marks;
+            return watermarks;
         }
-        Stream<String> entries = behind.entrySet().stream()
+        Stream<String> entries = lagging.entrySet().stream()
                 .map(each -> entry(each.getKey(), each.getValue()))
                 .sorted();
-        return marks
-                + BEHIND
+        return watermarks
+                + LAGGING_SEPARATOR
                 + String.join(
                         " ", Stream.concat(Stream.of(delta(read)), entries).toList());
     }
@@ -91,24 +92,25 @@ record ConsumerCheckpoint(long offset, long read, String marks, Map<Integer, Lon
      * @throws IllegalArgumentException if that is not what {@link #text} wrote
      */
     public static ConsumerCheckpoint parse(long offset, String text) {
-        int end = text.indexOf(BEHIND);
+        int end = text.indexOf(LAGGING_SEPARATOR);
         if (end < 0) {
             return new ConsumerCheckpoint(offset, text);
         }
         String[] parts = text.substring(end + 1).split(" ", -1);
-        Map<Integer, Long> behind = new HashMap<>();
+        Map<Integer, Long> lagging = new HashMap<>();
         for (String part : List.of(parts).subList(1, parts.length)) {
             String[] entry = part.split("\\.", -1);
             if (entry.length != 2) {
                 throw new IllegalArgumentException("'" + part + "' is not client.offset");
             }
-            behind.put(Integer.parseInt(entry[0], RADIX), offset + Long.parseLong(entry[1], RADIX));
+            lagging.put(Integer.parseInt(entry[0], RADIX), offset + Long.parseLong(entry[1], RADIX));
         }
-        return new ConsumerCheckpoint(offset, offset + Long.parseLong(parts[0], RADIX), text.substring(0, end), behind);
+        return new ConsumerCheckpoint(
+                offset, offset + Long.parseLong(parts[0], RADIX), text.substring(0, end), lagging);
     }
 
     /** The same point if the Kafka topic ends at {@code end}: nobody has had anything that comes after that. */
     public ConsumerCheckpoint before(long end) {
-        return read <= end ? this : new ConsumerCheckpoint(offset, Math.max(offset, end), marks, behind);
+        return read <= end ? this : new ConsumerCheckpoint(offset, Math.max(offset, end), watermarks, lagging);
     }
 }

@@ -42,7 +42,7 @@ public final class Deliveries implements SessionListener {
     private static final int TOKEN_BITS = 20;
 
     /** Messages that HiveMQ may be storing at a time: enough to keep it busy, few enough for the next not to wait long. */
-    private static final int STORING = 128;
+    private static final int MAX_ENQUEUING = 128;
 
     private final EdgeRuntime runtime;
     private final Broker broker;
@@ -71,7 +71,9 @@ public final class Deliveries implements SessionListener {
                 queues.window(),
                 queues.bytes(),
                 queues.discardsOldest(),
-                config.keepsSessions() ? Optional.of(new DeliveryBounds.Kept(queue, STORING)) : Optional.empty(),
+                config.persistsSessions()
+                        ? Optional.of(new DeliveryBounds.Persistent(queue, MAX_ENQUEUING))
+                        : Optional.empty(),
                 UserPropertyNames.DEFAULT);
     }
 
@@ -134,34 +136,34 @@ public final class Deliveries implements SessionListener {
 
     @Override
     public Collection<String> clients() {
-        return clients.away();
+        return clients.offlineClients();
     }
 
     private final class ToBroker implements ClientDeliveries.Output {
 
         @Override
         public void send(OutboundPublish message, long token) {
-            String client = message.copy().client();
-            int qos = message.copy().qos();
+            String client = message.recipient().client();
+            int qos = message.recipient().qos();
             CompletionStage<Boolean> queued =
                     broker.isRunning() ? broker.deliver(message, token) : CompletableFuture.completedStage(false);
             queued.whenComplete((subscribed, failure) -> {
                 if (failure != null || !subscribed) {
-                    runtime.loop().execute(() -> clients.notTaken(client, qos, token, runtime.now()));
-                } else if (qos > 0 && runtime.config().keepsSessions()) {
-                    runtime.loop().execute(() -> clients.taken(client, token, runtime.now()));
+                    runtime.loop().execute(() -> clients.rejected(client, qos, token, runtime.now()));
+                } else if (qos > 0 && runtime.config().persistsSessions()) {
+                    runtime.loop().execute(() -> clients.enqueued(client, token, runtime.now()));
                 }
             });
         }
 
         /** Measures the latency, but not of replayed publications, which no edge received, nor of retained ones. */
         @Override
-        public void handedOver(OutboundPublish message, long now) {
+        public void transmitted(OutboundPublish message, long now) {
             Publication publication = message.publication();
             if (message.retained()) {
-                runtime.metrics().retainedHandedOut(message.copy().qos());
+                runtime.metrics().retainedDelivered(message.recipient().qos());
             } else if (!publication.getEdge().isEmpty()) {
-                runtime.metrics().latency(message.copy().qos(), now - publication.getEventTime());
+                runtime.metrics().latency(message.recipient().qos(), now - publication.getEventTime());
             }
         }
 
@@ -172,20 +174,20 @@ public final class Deliveries implements SessionListener {
 
         @Override
         public void dropped(OutboundPublish message, DropReason reason) {
-            int qos = message.copy().qos();
+            int qos = message.recipient().qos();
             runtime.metrics().dropped(reason, qos);
-            drops.dropped(message.copy().client(), new Drop(reason, qos, runtime.now()));
+            drops.dropped(message.recipient().client(), new Drop(reason, qos, runtime.now()));
         }
 
         @Override
-        public void left(OutboundPublish message, DropReason reason, long now) {
+        public void reassign(OutboundPublish message, DropReason reason, long now) {
             shared.reassign(message, reason, now).forEach(other -> clients.offer(other, now));
         }
 
         @Override
         public void stalled(String client) {
             if (broker.isRunning()) {
-                broker.remind(client);
+                broker.pollQueue(client);
             }
         }
 

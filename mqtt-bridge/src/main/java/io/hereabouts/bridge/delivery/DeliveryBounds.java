@@ -9,17 +9,18 @@ import java.util.Optional;
  * @param window copies that may be with the broker at a time, QoS 0 apart from QoS 1 and 2
  * @param maxBytes bytes that may wait, QoS 0 apart from QoS 1 and 2
  * @param discardsOldest what is dropped when there is no room: true for the oldest copy, false for the new one
- * @param kept bounds of QoS 1 and 2 where the broker keeps sessions; empty where it does not
+ * @param persistent bounds of QoS 1 and 2 where the broker keeps sessions; empty where it does not
  * @param names of what the edge adds to a copy, which counts against a client's Maximum Packet Size
  */
-record DeliveryBounds(int window, long maxBytes, boolean discardsOldest, Optional<Kept> kept, UserPropertyNames names) {
+record DeliveryBounds(
+        int window, long maxBytes, boolean discardsOldest, Optional<Persistent> persistent, UserPropertyNames names) {
 
     /**
      * Bounds of the copies that outlive this process, because the broker keeps them.
      *
      * @param queue copies that a client may have with the broker or on their way to it; where the oldest are discarded,
      *     the room in the broker's own queue, which then drops them itself
-     * @param handing copies of all clients that may be on their way at a time; the broker takes them one after the other
+     * @param maxEnqueuing copies of all clients that may be on their way at a time; the broker takes them one after the other
      */
-    public record Kept(int queue, int handing) {}
+    public record Persistent(int queue, int maxEnqueuing) {}
 }

@@ -45,8 +45,8 @@ public final class DeliveryConsumer {
         void gap();
 
         /** What {@link #received} has taken but neither the broker nor Kafka has stored yet. */
-        default UncommittedOffsets behind() {
-            return UncommittedOffsets.NOTHING;
+        default UncommittedOffsets uncommitted() {
+            return UncommittedOffsets.NONE;
         }
 
         /** Nothing more is received; completes when all that is still handed over is stored. */
@@ -64,8 +64,8 @@ public final class DeliveryConsumer {
     private final Optional<CheckpointWriter> checkpoints;
     private final Records records;
 
-    private CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
-    private volatile long dealtWith;
+    private CompletableFuture<Void> capacity = CompletableFuture.completedFuture(null);
+    private volatile long processed;
 
     private DeliveryConsumer(
             TopicReader reader, String topic, Optional<CheckpointWriter> checkpoints, Records records) {
@@ -109,7 +109,7 @@ public final class DeliveryConsumer {
         Optional<CheckpointWriter> checkpoints = start == Start.END
                 ? Optional.empty()
                 : Optional.of(new CheckpointWriter(
-                        reader.consumer(), reader.consumer().assignment(), records::behind));
+                        reader.consumer(), reader.consumer().assignment(), records::uncommitted));
         boolean resumed = checkpoints.isPresent() && checkpoints.get().resume(records::resume);
         if (!resumed && start != Start.CONTINUE_OR_BEGINNING) {
             reader.seekToEnd();
@@ -144,7 +144,7 @@ public final class DeliveryConsumer {
 
     private void step() {
         try {
-            if (!mayGoOn()) {
+            if (!mayPoll()) {
                 return;
             }
             List<ConsumerRecord<byte[], byte[]>> polled = reader.poll(POLL);
@@ -160,11 +160,11 @@ public final class DeliveryConsumer {
                                 record.offset()));
                     }
                 }
-                BatchResult taken = records.received(batch);
-                room = taken.room();
-                checkpoints.ifPresent(p -> p.handedOver(taken));
+                BatchResult result = records.received(batch);
+                capacity = result.capacity();
+                checkpoints.ifPresent(p -> p.dispatched(result));
             }
-            dealtWith = position();
+            processed = position();
         } catch (OffsetOutOfRangeException | NoOffsetForPartitionException e) {
             LOG.warn("deliveries are missing: {}", e.getMessage());
             records.gap();
@@ -174,9 +174,9 @@ public final class DeliveryConsumer {
     }
 
     /** Progress is recorded while there is no room, too. */
-    private boolean mayGoOn() {
-        CheckpointWriter.await(room, POLL);
-        return checkpoints.map(p -> p.mayGoOn(POLL)).orElse(true) && room.isDone();
+    private boolean mayPoll() {
+        CheckpointWriter.await(capacity, POLL);
+        return checkpoints.map(p -> p.mayPoll(POLL)).orElse(true) && capacity.isDone();
     }
 
     private long position() {
@@ -188,7 +188,7 @@ public final class DeliveryConsumer {
 
     /** Whether all records before this offset of the topic, which has one partition, have been dealt with. */
     public boolean hasRead(long offset) {
-        return dealtWith >= offset;
+        return processed >= offset;
     }
 
     /** Records of the edge's topic that it has not read yet, as of the last fetch; NaN before the first. */

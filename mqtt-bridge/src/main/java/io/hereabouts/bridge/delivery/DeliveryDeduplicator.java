@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 final class DeliveryDeduplicator {
 
     /** Leaves room in what Kafka takes with an offset. */
-    private static final int MAX_MARKS_CHARS = 3_500;
+    private static final int MAX_WATERMARKS_CHARS = 3_500;
 
     private static final int RADIX = Character.MAX_RADIX;
 
@@ -39,28 +39,28 @@ final class DeliveryDeduplicator {
     }
 
     /**
-     * The marks as text for {@link #remember}. With more than some hundred source partitions it is empty: a router's
+     * The marks as text for {@link #restore}. With more than some hundred source partitions it is empty: a router's
      * repeats are then not known as such after a restart.
      */
-    public String marks() {
+    public String watermarks() {
         String text = highest.entrySet().stream()
-                .map(mark -> Integer.toString(mark.getKey().generation(), RADIX) + "."
-                        + Integer.toString(mark.getKey().partition(), RADIX) + "."
-                        + Long.toString(mark.getValue(), RADIX))
+                .map(watermark -> Integer.toString(watermark.getKey().generation(), RADIX) + "."
+                        + Integer.toString(watermark.getKey().partition(), RADIX) + "."
+                        + Long.toString(watermark.getValue(), RADIX))
                 .collect(Collectors.joining(" "));
-        return text.length() > MAX_MARKS_CHARS ? "" : text;
+        return text.length() > MAX_WATERMARKS_CHARS ? "" : text;
     }
 
     /**
      * Begins with these marks.
      *
-     * @throws IllegalArgumentException if that is not what {@link #marks} wrote
+     * @throws IllegalArgumentException if that is not what {@link #watermarks} wrote
      */
-    public void remember(String marks) {
-        for (String mark : marks.isEmpty() ? new String[0] : marks.split(" ", -1)) {
-            String[] parts = mark.split("\\.", -1);
+    public void restore(String watermarks) {
+        for (String watermark : watermarks.isEmpty() ? new String[0] : watermarks.split(" ", -1)) {
+            String[] parts = watermark.split("\\.", -1);
             if (parts.length != 3) {
-                throw new IllegalArgumentException("'" + mark + "' is not generation.partition.offset");
+                throw new IllegalArgumentException("'" + watermark + "' is not generation.partition.offset");
             }
             highest.put(
                     new Source(Integer.parseInt(parts[0], RADIX), Integer.parseInt(parts[1], RADIX)),

@@ -76,7 +76,7 @@ public final class DeliveryDispatcher implements DeliveryConsumer.Records {
                 runtime,
                 "deliveries",
                 config.topics().deliveries(config.edge()),
-                config.keepsSessions() ? persistent : DeliveryConsumer.Start.END,
+                config.persistsSessions() ? persistent : DeliveryConsumer.Start.END,
                 config.topics().deliveriesGroup(config.edge()),
                 this);
         runtime.gauge("hereabouts.edge.lag", consumer::lag);
@@ -95,7 +95,7 @@ public final class DeliveryDispatcher implements DeliveryConsumer.Records {
 
     @Override
     public void resume(ConsumerCheckpoint from) {
-        deduplicator.remember(from.marks());
+        deduplicator.restore(from.watermarks());
         resumed = from;
     }
 
@@ -118,14 +118,14 @@ public final class DeliveryDispatcher implements DeliveryConsumer.Records {
             records.forEach(record -> dispatch(record, runtime.now()));
             appliedMoved();
             return new BatchResult(
-                    CompletableFuture.completedFuture(null), queues.budget().room(), deduplicator.marks());
+                    CompletableFuture.completedFuture(null), queues.budget().capacity(), deduplicator.watermarks());
         });
     }
 
     @Override
-    public UncommittedOffsets behind() {
+    public UncommittedOffsets uncommitted() {
         return onLoop(
-                () -> new UncommittedOffsets(queues.behind(), queues.budget().lowestLeaving()));
+                () -> new UncommittedOffsets(queues.lagging(), queues.budget().lowestRerouting()));
     }
 
     /** Passes nothing more to the broker; lagging clients get the rest after the restart. */
@@ -174,7 +174,7 @@ public final class DeliveryDispatcher implements DeliveryConsumer.Records {
     private void applied(Applied applied) {
         if (!subscriptions.applied(
                 applied.getGeneration(), applied.getPartition(), applied.getOwner(), applied.getOffset())) {
-            runtime.metrics().ignored("deposed_owner");
+            runtime.metrics().ignored("fenced_owner");
         }
     }
 
@@ -194,11 +194,11 @@ public final class DeliveryDispatcher implements DeliveryConsumer.Records {
 
     private void deliver(Delivery delivery, InboundRecord inbound, long now) throws UndecodableException {
         if (!subscriptions.accept(delivery.getGeneration(), delivery.getPartition(), delivery.getOwner())) {
-            runtime.metrics().ignored("deposed_owner");
+            runtime.metrics().ignored("fenced_owner");
             return;
         }
         if (!deduplicator.isNew(delivery.getGeneration(), delivery.getPartition(), delivery.getOffset())) {
-            runtime.metrics().repeated();
+            runtime.metrics().duplicate();
             return;
         }
         byte[] framed = new byte[delivery.getPublication().remaining()];
@@ -208,8 +208,8 @@ public final class DeliveryDispatcher implements DeliveryConsumer.Records {
                 Framing.decode(framed, Publication.class),
                 framed,
                 new SourcePosition(delivery.getGeneration(), delivery.getOffset()),
-                new OutboundPublish.Origin(/* retained= */ false, inbound.handedOn(), inbound.offset()),
-                inbound.handedOn() == 0 && inbound.offset() >= startOffset);
+                new OutboundPublish.Origin(/* retained= */ false, inbound.hops(), inbound.offset()),
+                inbound.hops() == 0 && inbound.offset() >= startOffset);
         List<Long> handles = delivery.getHandles();
         for (DeliveryInterceptor interceptor : interceptors) {
             handles = interceptor.intercept(routed, handles, now);
@@ -240,7 +240,7 @@ public final class DeliveryDispatcher implements DeliveryConsumer.Records {
                     routed.origin());
             if (recipient.qos() == 0 && offset < startOffset) {
                 // at most once: an earlier run that was killed may have delivered it
-                queues.missed(message);
+                queues.dropOffline(message);
             } else {
                 queues.offer(message, offered++, now);
             }
@@ -253,7 +253,7 @@ public final class DeliveryDispatcher implements DeliveryConsumer.Records {
      */
     private boolean isDue(Recipient recipient, long offset) {
         return recipient.via().isShared()
-                || (!resumed.isHad(recipient.client(), offset)
+                || (!resumed.hasProcessed(recipient.client(), offset)
                         && (offset >= startOffset || sessions.isRestored(recipient.client())));
     }
 }

@@ -31,16 +31,16 @@ final class DeliveryWindow<M> {
     /** What became of a message. */
     public enum Offered {
         SEND,
-        WAITS,
+        BUFFERED,
         DROPPED
     }
 
-    private static final class Flight<M> {
+    private static final class InFlight<M> {
         final M message;
         final long bytes;
         boolean written;
 
-        Flight(M message, long bytes) {
+        InFlight(M message, long bytes) {
             this.message = message;
             this.bytes = bytes;
         }
@@ -52,48 +52,48 @@ final class DeliveryWindow<M> {
      * What follows when the broker has written a message.
      *
      * @param message that was written; null if that is not news
-     * @param passedOver earlier messages that it never wrote: its queue dropped them
+     * @param skipped earlier messages that it never wrote: its queue dropped them
      */
-    public record Written<M>(@Nullable M message, List<M> passedOver) {}
+    public record Written<M>(@Nullable M message, List<M> skipped) {}
 
     /** A message that may be handed to the broker now, under this token. */
     public record Ready<M>(long token, M message) {}
 
-    /** @param all whether {@code window} and {@code maxBytes} bound everything, including what is with the broker */
-    private record Bounds(int window, long windowBytes, long maxBytes, boolean all) {}
+    /** @param persistent whether {@code window} and {@code maxBytes} bound everything, including what is with the broker */
+    private record Bounds(int window, long windowBytes, long maxBytes, boolean persistent) {}
 
     private final Bounds bounds;
-    private final UnaryOperator<M> noted;
-    private final LongConsumer staged;
+    private final UnaryOperator<M> strip;
+    private final LongConsumer onBuffered;
     private final LongSupplier free;
-    private final IntConsumer hands;
-    private final Map<Long, Flight<M>> inFlight = new LinkedHashMap<>();
-    private final Set<Long> handing = new LinkedHashSet<>();
+    private final IntConsumer onEnqueuing;
+    private final Map<Long, InFlight<M>> inFlight = new LinkedHashMap<>();
+    private final Set<Long> enqueuing = new LinkedHashSet<>();
     private final ArrayDeque<Waiting<M>> waiting = new ArrayDeque<>();
     private int unwritten;
     private long inFlightBytes;
     private long waitingBytes;
-    private boolean oneBeyond;
+    private boolean probing;
     private long lastToken;
 
     /** When the client last got further with these copies, or connected. Kept by the owner, as is the next. */
     long progressAt;
     /** When the owner last looked for what has expired. */
-    long lookedAt;
+    long expiryCheckedAt;
 
     private DeliveryWindow(
             Bounds bounds,
             long lastToken,
-            UnaryOperator<M> noted,
-            LongConsumer staged,
+            UnaryOperator<M> strip,
+            LongConsumer onBuffered,
             LongSupplier free,
-            IntConsumer hands) {
+            IntConsumer onEnqueuing) {
         this.bounds = bounds;
         this.lastToken = lastToken;
-        this.noted = noted;
-        this.staged = staged;
+        this.strip = strip;
+        this.onBuffered = onBuffered;
         this.free = free;
-        this.hands = hands;
+        this.onEnqueuing = onEnqueuing;
     }
 
     /**
@@ -103,61 +103,61 @@ final class DeliveryWindow<M> {
      * @param windowBytes the broker gets no more once it has so many bytes
      * @param maxBytes how many bytes may wait
      * @param lastToken tokens grow from here
-     * @param staging shared by all clients; no more waits than it leaves free
+     * @param budget shared by all clients; no more waits than it leaves free
      */
-    static <M> DeliveryWindow<M> waitingHere(
-            int window, long windowBytes, long maxBytes, long lastToken, BackpressureBudget staging) {
+    static <M> DeliveryWindow<M> bufferedInBridge(
+            int window, long windowBytes, long maxBytes, long lastToken, BackpressureBudget budget) {
         return new DeliveryWindow<>(
                 new Bounds(window, windowBytes, maxBytes, false),
                 lastToken,
                 UnaryOperator.identity(),
-                staging::waitsUnkept,
-                staging::free,
-                more -> {});
+                budget::addTransient,
+                budget::free,
+                delta -> {});
     }
 
     /**
      * A window for a broker that keeps sessions: messages wait with the broker, which gets them when it is the client's
-     * turn. {@link #taken} has to be called for each.
+     * turn. {@link #enqueued} has to be called for each.
      *
      * @param queue how many there may be, at least 1
      * @param maxBytes how many bytes there may be
      * @param lastToken tokens grow from here
-     * @param noted reduces a message that the broker has to what the edge still has to know of it
-     * @param staging shared by all clients; the edge reads no more from Kafka while it has no room
-     * @param turns shared by all clients; told how many messages the broker is taking
+     * @param strip reduces a message that the broker has to what the edge still has to know of it
+     * @param budget shared by all clients; the edge reads no more from Kafka while it has no room
+     * @param scheduler shared by all clients; told how many messages the broker is taking
      */
-    static <M> DeliveryWindow<M> waitingThere(
+    static <M> DeliveryWindow<M> bufferedInBroker(
             int queue,
             long maxBytes,
             long lastToken,
-            UnaryOperator<M> noted,
-            BackpressureBudget staging,
-            FairScheduler turns) {
+            UnaryOperator<M> strip,
+            BackpressureBudget budget,
+            FairScheduler scheduler) {
         return new DeliveryWindow<>(
                 new Bounds(queue, Long.MAX_VALUE, maxBytes, true),
                 lastToken,
-                noted,
-                staging::waits,
+                strip,
+                budget::addPersistent,
                 () -> Long.MAX_VALUE,
-                turns::hands);
+                scheduler::addEnqueuing);
     }
 
     /** Whether {@link #takeReady} may be called only when it is the client's turn. */
-    boolean takesTurns() {
-        return bounds.all();
+    boolean isScheduled() {
+        return bounds.persistent();
     }
 
     /** A new message. If the answer is {@link Offered#SEND}, {@link #takeReady} has it. */
     public Offered offer(M message, long bytes) {
-        boolean mayGo = oneBeyond || (isOpen() && (!bounds.all() || fits(bytes)));
-        boolean free = waiting.isEmpty() && mayGo;
+        boolean maySend = probing || (isOpen() && (!bounds.persistent() || fits(bytes)));
+        boolean free = waiting.isEmpty() && maySend;
         if (!free && !fits(bytes)) {
             return Offered.DROPPED;
         }
         waiting.add(new Waiting<>(message, bytes));
-        waits(bytes);
-        return free ? Offered.SEND : Offered.WAITS;
+        addBuffered(bytes);
+        return free ? Offered.SEND : Offered.BUFFERED;
     }
 
     /**
@@ -165,17 +165,17 @@ final class DeliveryWindow<M> {
      *
      * @return what was given up, in order
      */
-    public List<M> makeRoom(long bytes) {
-        List<M> givenUp = new ArrayList<>(0);
+    public List<M> evictFor(long bytes) {
+        List<M> evicted = new ArrayList<>(0);
         while (!fits(bytes) && bytes <= bounds.maxBytes() && bytes - waitingBytes <= free.getAsLong()) {
             Waiting<M> oldest = waiting.poll();
             if (oldest == null) {
                 break;
             }
-            waits(-oldest.bytes());
-            givenUp.add(oldest.message());
+            addBuffered(-oldest.bytes());
+            evicted.add(oldest.message());
         }
-        return givenUp;
+        return evicted;
     }
 
     /**
@@ -184,18 +184,18 @@ final class DeliveryWindow<M> {
      *
      * @return what was forgotten, in order
      */
-    public List<M> forgetBeyond(int most) {
-        List<M> forgotten = new ArrayList<>(0);
-        Iterator<Map.Entry<Long, Flight<M>>> flights = inFlight.entrySet().iterator();
-        while (unwritten - handing.size() > most && flights.hasNext()) {
-            Map.Entry<Long, Flight<M>> oldest = flights.next();
-            if (!oldest.getValue().written && !handing.contains(oldest.getKey())) {
+    public List<M> evictBeyond(int max) {
+        List<M> evicted = new ArrayList<>(0);
+        Iterator<Map.Entry<Long, InFlight<M>>> flights = inFlight.entrySet().iterator();
+        while (unwritten - enqueuing.size() > max && flights.hasNext()) {
+            Map.Entry<Long, InFlight<M>> oldest = flights.next();
+            if (!oldest.getValue().written && !enqueuing.contains(oldest.getKey())) {
                 flights.remove();
-                leaves(oldest.getValue());
-                forgotten.add(oldest.getValue().message);
+                release(oldest.getValue());
+                evicted.add(oldest.getValue().message);
             }
         }
-        return forgotten;
+        return evicted;
     }
 
     /**
@@ -205,16 +205,16 @@ final class DeliveryWindow<M> {
      * @param removed whether the broker, which had taken the message and not written it, has it no longer
      * @return what was forgotten, in order
      */
-    public List<M> forget(Predicate<M> expired, Predicate<M> removed) {
-        List<M> forgotten = new ArrayList<>(0);
+    public List<M> evict(Predicate<M> expired, Predicate<M> removed) {
+        List<M> evicted = new ArrayList<>(0);
         // where only what waits is bounded, the broker's messages take no room
-        if (bounds.all()) {
+        if (bounds.persistent()) {
             inFlight.entrySet().removeIf(each -> {
-                Flight<M> flight = each.getValue();
-                boolean gone = !flight.written && !handing.contains(each.getKey()) && removed.test(flight.message);
+                InFlight<M> flight = each.getValue();
+                boolean gone = !flight.written && !enqueuing.contains(each.getKey()) && removed.test(flight.message);
                 if (gone) {
-                    leaves(flight);
-                    forgotten.add(flight.message);
+                    release(flight);
+                    evicted.add(flight.message);
                 }
                 return gone;
             });
@@ -222,16 +222,16 @@ final class DeliveryWindow<M> {
         waiting.removeIf(each -> {
             boolean gone = expired.test(each.message());
             if (gone) {
-                waits(-each.bytes());
-                forgotten.add(each.message());
+                addBuffered(-each.bytes());
+                evicted.add(each.message());
             }
             return gone;
         });
-        return forgotten;
+        return evicted;
     }
 
     /** Forgets written messages that will never be acknowledged, and returns them. Written ones are the oldest. */
-    List<M> forgetWritten(Predicate<M> gone) {
+    List<M> evictWritten(Predicate<M> gone) {
         List<Long> tokens = inFlight.entrySet().stream()
                 .takeWhile(each -> each.getValue().written)
                 .filter(each -> gone.test(each.getValue().message))
@@ -240,29 +240,29 @@ final class DeliveryWindow<M> {
         return tokens.stream().map(token -> Objects.requireNonNull(done(token))).toList();
     }
 
-    private void leaves(Flight<M> flight) {
+    private void release(InFlight<M> flight) {
         inFlightBytes -= flight.bytes;
         unwritten -= flight.written ? 0 : 1;
     }
 
     /** Whether there is room for a message of so many bytes. */
     boolean fits(long bytes) {
-        if (!bounds.all()) {
+        if (!bounds.persistent()) {
             return waitingBytes + bytes <= Math.min(bounds.maxBytes(), free.getAsLong());
         }
-        int there = inFlight.size() + waiting.size();
-        return there == 0 || (there < bounds.window() && inFlightBytes + waitingBytes + bytes <= bounds.maxBytes());
+        int count = inFlight.size() + waiting.size();
+        return count == 0 || (count < bounds.window() && inFlightBytes + waitingBytes + bytes <= bounds.maxBytes());
     }
 
-    private void waits(long bytes) {
+    private void addBuffered(long bytes) {
         waitingBytes += bytes;
-        staged.accept(bytes);
+        onBuffered.accept(bytes);
     }
 
     /** What may go to the broker now, in order; only the oldest message where clients take turns. */
     public List<Ready<M>> takeReady() {
         // where clients take turns, only messages wait that were within the bounds when they were offered
-        return take(bounds.all() || oneBeyond ? 1 : 0);
+        return take(bounds.persistent() || probing ? 1 : 0);
     }
 
     /**
@@ -270,9 +270,9 @@ final class DeliveryWindow<M> {
      * the broker has dropped all that it had, nothing would ever be written or acknowledged again; the extra message
      * shows whether it has. Returns nothing where messages wait for their client's turn.
      */
-    public List<Ready<M>> takeOneBeyond() {
-        oneBeyond = waiting.isEmpty() && !inFlight.isEmpty();
-        return bounds.all() ? List.of() : take(1);
+    public List<Ready<M>> takeProbe() {
+        probing = waiting.isEmpty() && !inFlight.isEmpty();
+        return bounds.persistent() ? List.of() : take(1);
     }
 
     private boolean isOpen() {
@@ -281,21 +281,21 @@ final class DeliveryWindow<M> {
 
     private List<Ready<M>> take(int atLeast) {
         List<Ready<M>> ready = new ArrayList<>(1);
-        while (ready.size() < atLeast || (!bounds.all() && isOpen())) {
+        while (ready.size() < atLeast || (!bounds.persistent() && isOpen())) {
             Waiting<M> next = waiting.poll();
             if (next == null) {
                 break;
             }
-            waits(-next.bytes());
+            addBuffered(-next.bytes());
             long token = ++lastToken;
-            if (bounds.all()) {
-                handing.add(token);
-                hands.accept(1);
+            if (bounds.persistent()) {
+                enqueuing.add(token);
+                onEnqueuing.accept(1);
             }
-            inFlight.put(token, new Flight<>(noted.apply(next.message()), next.bytes()));
+            inFlight.put(token, new InFlight<>(strip.apply(next.message()), next.bytes()));
             inFlightBytes += next.bytes();
             unwritten++;
-            oneBeyond = false;
+            probing = false;
             ready.add(new Ready<>(token, next.message()));
         }
         return ready;
@@ -303,44 +303,44 @@ final class DeliveryWindow<M> {
 
     /** The broker has written the message to the client. */
     public Written<M> written(long token) {
-        Flight<M> flight = inFlight.get(token);
+        InFlight<M> flight = inFlight.get(token);
         if (flight == null || flight.written) {
             return new Written<>(null, List.of());
         }
         flight.written = true;
         unwritten--;
-        List<M> passedOver = new ArrayList<>(0);
-        Iterator<Map.Entry<Long, Flight<M>>> flights = inFlight.entrySet().iterator();
+        List<M> skipped = new ArrayList<>(0);
+        Iterator<Map.Entry<Long, InFlight<M>>> flights = inFlight.entrySet().iterator();
         while (flights.hasNext()) {
-            Map.Entry<Long, Flight<M>> earlier = flights.next();
+            Map.Entry<Long, InFlight<M>> earlier = flights.next();
             if (earlier.getKey() >= token) {
                 break;
             }
             if (!earlier.getValue().written) {
                 flights.remove();
-                taken(earlier.getKey());
-                leaves(earlier.getValue());
-                passedOver.add(earlier.getValue().message);
+                enqueued(earlier.getKey());
+                release(earlier.getValue());
+                skipped.add(earlier.getValue().message);
             }
         }
-        return new Written<>(flight.message, passedOver);
+        return new Written<>(flight.message, skipped);
     }
 
     /** The broker has taken the message. */
-    public void taken(long token) {
-        if (handing.remove(token)) {
-            hands.accept(-1);
+    public void enqueued(long token) {
+        if (enqueuing.remove(token)) {
+            onEnqueuing.accept(-1);
         }
     }
 
     /** Forgets a message that was acknowledged, or not taken by the broker. Null if it had been forgotten before. */
     public @Nullable M done(long token) {
-        taken(token);
-        Flight<M> flight = inFlight.remove(token);
+        enqueued(token);
+        InFlight<M> flight = inFlight.remove(token);
         if (flight == null) {
             return null;
         }
-        leaves(flight);
+        release(flight);
         return flight.message;
     }
 
@@ -350,25 +350,25 @@ final class DeliveryWindow<M> {
         inFlight.values().forEach(flight -> all.add(new Evicted<>(flight.message, flight.written)));
         waiting.forEach(each -> all.add(new Evicted<>(each.message(), false)));
         inFlight.clear();
-        hands.accept(-handing.size());
-        handing.clear();
+        onEnqueuing.accept(-enqueuing.size());
+        enqueuing.clear();
         inFlightBytes = 0;
         unwritten = 0;
         waiting.clear();
-        waits(-waitingBytes);
+        addBuffered(-waitingBytes);
         return all;
     }
 
     /** What the broker has not taken yet. */
-    public Stream<M> untaken() {
+    public Stream<M> notEnqueued() {
         return Stream.concat(
-                handing.stream().map(inFlight::get).filter(Objects::nonNull).map(flight -> flight.message),
+                enqueuing.stream().map(inFlight::get).filter(Objects::nonNull).map(flight -> flight.message),
                 waiting.stream().map(Waiting::message));
     }
 
     /** How many the broker is taking. */
-    public int handing() {
-        return handing.size();
+    public int enqueuing() {
+        return enqueuing.size();
     }
 
     /** How many are with the broker. */

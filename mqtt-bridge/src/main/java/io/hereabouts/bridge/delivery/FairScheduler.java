@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class FairScheduler {
 
-    private record Turn(long at, long number, String client) implements Comparable<Turn> {
+    private record Slot(long at, long number, String client) implements Comparable<Slot> {
         @Override
-        public int compareTo(Turn other) {
+        public int compareTo(Slot other) {
             return at == other.at ? Long.compare(number, other.number) : Long.compare(at, other.at);
         }
     }
 
-    private final int most;
-    private final PriorityQueue<Turn> waiting = new PriorityQueue<>();
+    private final int maxEnqueuing;
+    private final PriorityQueue<Slot> waiting = new PriorityQueue<>();
     private long at;
     private long number;
-    private int handing;
+    private int enqueuing;
 
-    /** @param most how many copies the broker may be taking at a time, at least 1 */
-    FairScheduler(int most) {
-        this.most = most;
+    /** @param maxEnqueuing how many copies the broker may be taking at a time, at least 1 */
+    FairScheduler(int maxEnqueuing) {
+        this.maxEnqueuing = maxEnqueuing;
     }
 
     /**
@@ -36,10 +36,10 @@ final class FairScheduler {
      * @param last the turn of the client's previous copy, or -1
      * @return the turn of this copy
      */
-    long joins(String client, int before, long last) {
-        long turn = Math.max(at + before, last + 1);
-        waiting.add(new Turn(turn, number++, client));
-        return turn;
+    long schedule(String client, int before, long last) {
+        long slot = Math.max(at + before, last + 1);
+        waiting.add(new Slot(slot, number++, client));
+        return slot;
     }
 
     /**
@@ -48,7 +48,7 @@ final class FairScheduler {
      */
     @Nullable
     String next() {
-        Turn next = handing < most ? waiting.poll() : null;
+        Slot next = enqueuing < maxEnqueuing ? waiting.poll() : null;
         if (next == null) {
             return null;
         }
@@ -57,7 +57,7 @@ final class FairScheduler {
     }
 
     /** The broker is taking so many copies more, or fewer. */
-    void hands(int more) {
-        handing += more;
+    void addEnqueuing(int delta) {
+        enqueuing += delta;
     }
 }

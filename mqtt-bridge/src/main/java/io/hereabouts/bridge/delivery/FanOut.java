@@ -36,7 +36,7 @@ public final class FanOut {
         }
     }
 
-    private static final Comparator<Subscription.Options> ASKS_FOR_MORE =
+    private static final Comparator<Subscription.Options> BY_STRENGTH =
             Comparator.comparingInt(Subscription.Options::qos).thenComparing(Subscription.Options::retainAsPublished);
 
     private FanOut() {}
@@ -50,7 +50,7 @@ public final class FanOut {
      */
     public static List<Recipient> expand(SubscriptionTable table, Matched matched, Predicate<String> connected) {
         Map<String, List<Subscription>> byClient = new LinkedHashMap<>();
-        List<Recipient> copies = new ArrayList<>();
+        List<Recipient> recipients = new ArrayList<>();
         for (long handle : matched.handles()) {
             List<Subscription> members = new ArrayList<>(0);
             table.forEachMatching(handle, matched.publication().getTopic(), subscription -> {
@@ -65,21 +65,21 @@ public final class FanOut {
                 }
             });
             chosen(members, matched.entity(), connected)
-                    .ifPresent(client -> copies.add(copy(
+                    .ifPresent(client -> recipients.add(recipient(
                             client,
                             ofClient(members, client),
                             matched.publication().getQos())));
         }
-        byClient.forEach((client, subscriptions) ->
-                copies.add(copy(client, subscriptions, matched.publication().getQos())));
-        return copies;
+        byClient.forEach((client, subscriptions) -> recipients.add(
+                recipient(client, subscriptions, matched.publication().getQos())));
+        return recipients;
     }
 
     /** The recipient of a publication for one subscription alone; empty if No Local excludes it. */
     public static Optional<Recipient> to(Subscription subscription, Publication publication) {
         return isLocal(subscription, publication)
                 ? Optional.empty()
-                : Optional.of(copy(subscription.client(), List.of(subscription), publication.getQos()));
+                : Optional.of(recipient(subscription.client(), List.of(subscription), publication.getQos()));
     }
 
     /** Whether No Local applies (MQTT 5.0 §3.8.3.1); never to a publication that did not come over MQTT. */
@@ -102,12 +102,12 @@ public final class FanOut {
         return members.stream().filter(member -> member.client().equals(client)).toList();
     }
 
-    private static Recipient copy(String client, List<Subscription> subscriptions, int publishedQos) {
+    private static Recipient recipient(String client, List<Subscription> subscriptions, int publishedQos) {
         Subscription via = subscriptions.get(0);
         List<String> ids = new ArrayList<>(subscriptions.size());
         List<Integer> identifiers = new ArrayList<>(subscriptions.size());
         for (Subscription subscription : subscriptions) {
-            if (ASKS_FOR_MORE.compare(subscription.options(), via.options()) > 0) {
+            if (BY_STRENGTH.compare(subscription.options(), via.options()) > 0) {
                 via = subscription;
             }
             subscription.name().filter(name -> !ids.contains(name)).ifPresent(ids::add);

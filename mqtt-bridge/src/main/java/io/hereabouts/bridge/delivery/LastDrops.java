@@ -6,11 +6,11 @@ import java.util.Optional;
 /** The last drop for each client. Memory is bounded: what was used longest ago is forgotten. Owned by one thread. */
 final class LastDrops {
 
-    private static final long MOST_BYTES = 2L << 20;
+    private static final long MAX_BYTES = 2L << 20;
     private static final int DROP_BYTES = 150;
 
     private final LruCache<String, Deliveries.Drop> drops =
-            new LruCache<>(MOST_BYTES, (client, drop) -> DROP_BYTES + 2 * client.length());
+            new LruCache<>(MAX_BYTES, (client, drop) -> DROP_BYTES + 2 * client.length());
 
     /** Something for the client was dropped. */
     public void dropped(String client, Deliveries.Drop drop) {

@@ -12,7 +12,7 @@ import java.util.List;
  * @param bytes about how much memory it takes
  */
 public record OutboundPublish(
-        Recipient copy, String entity, Publication publication, long expiresAt, int bytes, Origin origin) {
+        Recipient recipient, String entity, Publication publication, long expiresAt, int bytes, Origin origin) {
 
     /**
      * How the publication has reached the edge.
@@ -27,12 +27,12 @@ public record OutboundPublish(
     /** It was not read from the edge's Kafka topic. */
     public static final long NOT_READ = Long.MAX_VALUE;
 
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY_PAYLOAD = ByteBuffer.allocate(0);
 
     /** One that was retained. */
     public static OutboundPublish retained(
-            Recipient copy, String entity, Publication publication, long expiresAt, int bytes) {
-        return new OutboundPublish(copy, entity, publication, expiresAt, bytes, new Origin(true, 0, NOT_READ));
+            Recipient recipient, String entity, Publication publication, long expiresAt, int bytes) {
+        return new OutboundPublish(recipient, entity, publication, expiresAt, bytes, new Origin(true, 0, NOT_READ));
     }
 
     /** See {@link Origin#retained}. */
@@ -47,14 +47,14 @@ public record OutboundPublish(
 
     /** Whether another client may have it if this one does not get it. */
     boolean isShared() {
-        return copy.via().isShared();
+        return recipient.via().isShared();
     }
 
     /**
      * A smaller copy to remember while the broker has the message: without what only the client needs, unless another
      * client may have to get it.
      */
-    OutboundPublish noted() {
+    OutboundPublish stripped() {
         if (isShared()) {
             return this;
         }
@@ -73,13 +73,14 @@ public record OutboundPublish(
                 .setResponseTopic(null)
                 .setCorrelationData(null)
                 .setUserProperties(List.of())
-                .setPayload(NOTHING)
+                .setPayload(EMPTY_PAYLOAD)
                 .build();
-        return new OutboundPublish(copy, "", small, expiresAt, bytes, origin);
+        return new OutboundPublish(recipient, "", small, expiresAt, bytes, origin);
     }
 
     /** Whether the PUBLISH has RETAIN (MQTT 5.0 §3.3.1.3). */
     public boolean retain() {
-        return retained() || (publication.getRetain() && copy.via().options().retainAsPublished());
+        return retained()
+                || (publication.getRetain() && recipient.via().options().retainAsPublished());
     }
 }

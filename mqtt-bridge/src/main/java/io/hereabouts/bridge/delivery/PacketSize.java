@@ -22,7 +22,7 @@ final class PacketSize {
         Publication publication = message.publication();
         long properties = ofPublisher(publication) + ofEdge(message, names);
         long remaining = text(publication.getTopic())
-                + (message.copy().qos() == 0 ? 0 : PACKET_ID)
+                + (message.recipient().qos() == 0 ? 0 : PACKET_ID)
                 + varint(properties)
                 + properties
                 + publication.getPayload().remaining();
@@ -45,10 +45,10 @@ final class PacketSize {
         long bytes = userProperty(names.entity(), message.entity())
                 + userProperty(names.publicationId(), message.publication().getPublicationId())
                 + (message.expiresAt() == Long.MAX_VALUE ? 0 : TYPE + Integer.BYTES);
-        for (String id : message.copy().neighborhoodIds()) {
+        for (String id : message.recipient().neighborhoodIds()) {
             bytes += userProperty(names.neighborhoodId(), id);
         }
-        for (int identifier : message.copy().subscriptionIdentifiers()) {
+        for (int identifier : message.recipient().subscriptionIdentifiers()) {
             bytes += TYPE + varint(identifier);
         }
         return bytes;

@@ -7,16 +7,16 @@ import java.util.Map;
  *
  * @param clients for each client that the broker does not have everything for, the offset of the first record that is
  *     missing
- * @param leaving offset of the first record of which something is on its way to another edge; {@link Long#MAX_VALUE} if
+ * @param rerouting offset of the first record of which something is on its way to another edge; {@link Long#MAX_VALUE} if
  *     there is none
  */
-record UncommittedOffsets(Map<String, Long> clients, long leaving) {
+record UncommittedOffsets(Map<String, Long> clients, long rerouting) {
 
     /** Everything is stored. */
-    public static final UncommittedOffsets NOTHING = new UncommittedOffsets(Map.of(), Long.MAX_VALUE);
+    public static final UncommittedOffsets NONE = new UncommittedOffsets(Map.of(), Long.MAX_VALUE);
 
     /** Everything before this offset is stored. */
     public long lowest() {
-        return clients.values().stream().mapToLong(Long::longValue).reduce(leaving, Math::min);
+        return clients.values().stream().mapToLong(Long::longValue).reduce(rerouting, Math::min);
     }
 }

@@ -86,7 +86,7 @@ public final class ClientLookup implements Lookup {
                 .put("qos", s.subscription().options().qos())
                 .put("waitingFor", s.waitingFor()));
         json.putObject("deliveries")
-                .put("withBroker", report.backlog().withBroker())
+                .put("withBroker", report.backlog().inBroker())
                 .put("waiting", report.backlog().waiting())
                 .put("waitingBytes", report.backlog().waitingBytes());
         report.lastDrop().ifPresent(drop -> json.putObject("lastDrop")

@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Explanation {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * One condition for the client to get the publications.
@@ -94,7 +94,7 @@ public final class Explanation {
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
-    private final Duration silence;
+    private final Duration leaseAge;
     private final EntityId entity;
     private final @Nullable TopicName topic;
     private final TopicPartition filters;
@@ -104,7 +104,7 @@ public final class Explanation {
     private Explanation(Stack stack, TopicCatalogue topics, EntityId entity, @Nullable TopicName topic, Clock clock) {
         this.kafka = stack.kafka();
         this.topics = topics;
-        this.silence = stack.edgeTimeout();
+        this.leaseAge = stack.edgeTimeout();
         this.entity = entity;
         this.topic = topic;
         this.clock = clock;
@@ -125,7 +125,7 @@ public final class Explanation {
             throws InterruptedException, TimeoutException {
         try {
             TopicCatalogue now = stack.topics()
-                    .at(GenerationsTopic.read(stack.kafka(), stack.topics(), PATIENCE)
+                    .at(GenerationsTopic.read(stack.kafka(), stack.topics(), TIMEOUT)
                             .published());
             return new Explanation(stack, now, entity, topic, clock).explain(client);
         } catch (KafkaException | ExecutionException e) {
@@ -219,7 +219,7 @@ public final class Explanation {
         }
         Duration silent = Duration.ofMillis(Math.max(0, clock.millis() - lease.appendedAt()));
         return new Step(
-                silent.compareTo(silence) < 0, "edge " + edge + " was last heard of " + silent.toSeconds() + " s ago");
+                silent.compareTo(leaseAge) < 0, "edge " + edge + " was last heard of " + silent.toSeconds() + " s ago");
     }
 
     private Step member(@Nullable ConsumerRecord<byte[], byte[]> slice) {
@@ -256,7 +256,7 @@ public final class Explanation {
                     .ifPresent(interest -> all.add(interest.edge()));
         }
         // as routers see it, who compare with the last record of all
-        List<EdgeId> silent = edges.expired(silence);
+        List<EdgeId> silent = edges.expired(leaseAge);
         EdgeId chosen = Rendezvous.choose(
                 all,
                 Rendezvous.hash(entity.bytes()),
@@ -269,7 +269,7 @@ public final class Explanation {
     }
 
     /** How far the routers are with the entity's partition. */
-    private record Router(String group, long appliedUpTo, long behind) {
+    private record Router(String group, long appliedUpTo, long lag) {
 
         Step applied(long offset) {
             return new Step(
@@ -278,7 +278,7 @@ public final class Explanation {
         }
 
         Step routes() {
-            return new Step(behind == 0, behind + " publications of the partition are not routed yet");
+            return new Step(lag == 0, lag + " publications of the partition are not routed yet");
         }
     }
 

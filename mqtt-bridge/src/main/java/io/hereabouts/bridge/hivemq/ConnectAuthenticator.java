@@ -46,7 +46,7 @@ final class ConnectAuthenticator {
     private final HiveMqBroker broker;
     private final AccessControl access;
     private final WillInterceptor wills;
-    private final PersistentSessionGuard kept;
+    private final PersistentSessionGuard persistentSessions;
     private final ClientIdOwners owners = new ClientIdOwners();
 
     ConnectAuthenticator(
@@ -56,7 +56,8 @@ final class ConnectAuthenticator {
             Audit audit,
             WillInterceptor wills,
             Sessions sessions) {
-        this.kept = new PersistentSessionGuard(runtime.config().keepsSessions(), sessions, broker, access);
+        this.persistentSessions =
+                new PersistentSessionGuard(runtime.config().persistsSessions(), sessions, broker, access);
         this.wills = wills;
         this.runtime = runtime;
         this.audit = audit;
@@ -84,18 +85,18 @@ final class ConnectAuthenticator {
             return;
         }
         ConnectPacket connect = input.getConnectPacket();
-        Credentials shown = new Credentials(
+        Credentials credentials = new Credentials(
                 connection.client,
                 access.userFromCertificate() ? commonName(input) : Optional.empty(),
                 connect.getUserName(),
                 connect.getPassword().map(ConnectAuthenticator::bytes));
         Async<SimpleAuthOutput> held = output.async(
-                TIMEOUT.plus(wills.patience(connection)),
+                TIMEOUT.plus(wills.storeTimeout(connection)),
                 TimeoutFallback.FAILURE,
                 ConnackReasonCode.SERVER_BUSY,
                 "the credentials were not checked in time, try again later");
-        boolean underWay = access.check(shown, address, outcome -> checked(connection, connect, outcome, held));
-        if (!underWay) {
+        boolean submitted = access.check(credentials, address, outcome -> checked(connection, connect, outcome, held));
+        if (!submitted) {
             refuse(
                     connection,
                     new AuthenticationResult.Denied(
@@ -111,11 +112,11 @@ final class ConnectAuthenticator {
     private void checked(
             Connection connection, ConnectPacket connect, AuthenticationResult outcome, Async<SimpleAuthOutput> held) {
         if (outcome instanceof AuthenticationResult.Admitted admitted) {
-            Optional<AuthenticationResult.Denied> will = wills.authorize(connection, connect, admitted.rights())
-                    .map(wrong -> new AuthenticationResult.Denied(
-                            wrong.counted(), wrong.code(), wrong.reason(), wrong.reason()));
+            Optional<AuthenticationResult.Denied> will = wills.authorize(connection, connect, admitted.acl())
+                    .map(refusedWill -> new AuthenticationResult.Denied(
+                            refusedWill.metricTag(), refusedWill.code(), refusedWill.reason(), refusedWill.reason()));
             if (will.isEmpty()) {
-                keepWill(connection, admitted, held);
+                storeWill(connection, admitted, held);
                 return;
             }
             refuse(connection, will.get(), held.getOutput());
@@ -126,8 +127,9 @@ final class ConnectAuthenticator {
         held.resume();
     }
 
-    private void keepWill(Connection connection, AuthenticationResult.Admitted admitted, Async<SimpleAuthOutput> held) {
-        var unused = wills.keep(connection).thenAccept(refused -> {
+    private void storeWill(
+            Connection connection, AuthenticationResult.Admitted admitted, Async<SimpleAuthOutput> held) {
+        var unused = wills.store(connection).thenAccept(refused -> {
             if (refused.isEmpty()) {
                 claim(connection, admitted, held);
             } else {
@@ -166,19 +168,19 @@ final class ConnectAuthenticator {
     private CompletionStage<Boolean> mayClaim(
             String client, Optional<ClientIdOwners.Owner> owner, AuthenticationResult.Admitted admitted) {
         if (owner.isEmpty()) {
-            return kept.mayClaim(client, admitted);
+            return persistentSessions.mayClaim(client, admitted);
         }
         boolean same =
                 owner.map(o -> o.user().equals(admitted.admission().user())).orElse(true);
-        if (same && owner.map(o -> o.rights().equals(admitted.rights())).orElse(true)) {
+        if (same && owner.map(o -> o.acl().equals(admitted.acl())).orElse(true)) {
             return CompletableFuture.completedStage(true);
         }
         CompletionStage<Boolean> exists =
                 owner.map(ClientIdOwners.Owner::connected).orElse(false)
                         ? CompletableFuture.completedStage(true)
                         : broker.hasSession(client);
-        return exists.thenCompose(there -> {
-            if (!there) {
+        return exists.thenCompose(present -> {
+            if (!present) {
                 return CompletableFuture.completedStage(true);
             }
             return !same && access.isSameUserOnly()
@@ -188,8 +190,8 @@ final class ConnectAuthenticator {
     }
 
     /** A new session has begun, and the CONNACK is about to be sent. */
-    void begun(Connection connection, ConnackOutboundOutput output) {
-        kept.begun(connection, output);
+    void onNewSession(Connection connection, ConnackOutboundOutput output) {
+        persistentSessions.onNewSession(connection, output);
     }
 
     private boolean take(
@@ -197,11 +199,11 @@ final class ConnectAuthenticator {
         Admission admission = admitted.admission();
         if (!connection.admit(
                 admission,
-                admitted.rights(),
+                admitted.acl(),
                 () -> owners.claim(
                         connection.client,
                         owner,
-                        new ClientIdOwners.Owner(admission.user(), admitted.rights(), connection.number, true)))) {
+                        new ClientIdOwners.Owner(admission.user(), admitted.acl(), connection.number, true)))) {
             return false;
         }
         admission
@@ -230,15 +232,15 @@ final class ConnectAuthenticator {
         if (admission.isEmpty() || !isCurrent(connection)) {
             return;
         }
-        Optional<Acl> now = access.again(admission.get());
-        if (now.equals(connection.rights())) {
+        Optional<Acl> now = access.reauthorize(admission.get());
+        if (now.equals(connection.acl())) {
             return;
         }
         ReasonCode code = now.isEmpty() ? ReasonCode.NOT_AUTHORIZED : ReasonCode.ADMINISTRATIVE_ACTION;
         String text = now.isEmpty() ? "not admitted any more" : "the client's rights have changed, connect again";
-        runtime.metrics().refused("connection", now.isEmpty() ? "not_admitted" : "other_rights");
+        runtime.metrics().refused("connection", now.isEmpty() ? "not_admitted" : "acl_changed");
         connection.denied(
-                audit, "connection", now.isEmpty() ? "not_admitted" : "other_rights", "the security file has changed");
+                audit, "connection", now.isEmpty() ? "not_admitted" : "acl_changed", "the security file has changed");
         var unused = broker.endSession(connection.client, code, text);
     }
 
@@ -251,8 +253,8 @@ final class ConnectAuthenticator {
     private void sweep() {
         for (String client : owners.offline()) {
             Optional<ClientIdOwners.Owner> owner = owners.of(client);
-            var unused = broker.hasSession(client).thenAccept(there -> {
-                if (!there) {
+            var unused = broker.hasSession(client).thenAccept(present -> {
+                if (!present) {
                     owner.filter(o -> !o.connected()).ifPresent(o -> owners.forget(client, o));
                 }
             });
@@ -295,8 +297,10 @@ final class ConnectAuthenticator {
     /** The user that the client id belongs to, an empty name for all anonymous clients; empty if anybody may take it. */
     Optional<String> owner(Connection connection) {
         return access.isSameUserOnly()
-                ? Optional.of(
-                        connection.admission().flatMap(shown -> shown.user()).orElse(""))
+                ? Optional.of(connection
+                        .admission()
+                        .flatMap(admission -> admission.user())
+                        .orElse(""))
                 : Optional.empty();
     }
 }

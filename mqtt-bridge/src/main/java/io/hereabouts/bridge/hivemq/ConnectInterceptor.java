@@ -56,7 +56,7 @@ final class ConnectInterceptor
     private final PendingPubrecs pubrecs;
 
     private final WillInterceptor wills;
-    private final Optional<ConnectAuthenticator> admissions;
+    private final Optional<ConnectAuthenticator> connectAuthenticator;
 
     /**
      * The connections that have begun. HiveMQ does not report the end of those that it refuses by itself, so the keys are
@@ -76,7 +76,8 @@ final class ConnectInterceptor
      * Wills between the CONNECT and the start of the connection. HiveMQ may never report that start, so the keys are
      * weak: HiveMQ holds them as long as the connection is open.
      */
-    private final Map<ConnectionInformation, RequestedWill> asked = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<ConnectionInformation, RequestedWill> requestedWills =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     public ConnectInterceptor(
             EdgeRuntime runtime,
@@ -88,9 +89,9 @@ final class ConnectInterceptor
         this.sessions = sessions;
         this.pubrecs = pubrecs;
         this.wills = wills;
-        this.admissions = security.access()
+        this.connectAuthenticator = security.access()
                 .map(access -> new ConnectAuthenticator(runtime, broker, access, security.audit(), wills, sessions));
-        admissions.ifPresent(authenticator -> runtime.beforeClients(() -> authenticator.start(this::open)));
+        connectAuthenticator.ifPresent(authenticator -> runtime.beforeClients(() -> authenticator.start(this::open)));
     }
 
     /**
@@ -104,15 +105,15 @@ final class ConnectInterceptor
         information.getConnectionAttributeStore().putAsString(NUMBER, String.valueOf(number));
         input.getConnectPacket().getWillPublish().ifPresent(will -> {
             information.getConnectionAttributeStore().putAsString(WILL, "asked");
-            asked.put(
+            requestedWills.put(
                     information,
                     wills.intercept(
                             will, input.getClientInformation().getClientId(), number, output.getConnectPacket()));
         });
     }
 
-    private RequestedWill asked(ConnectionInformation information) {
-        RequestedWill will = asked.remove(information);
+    private RequestedWill takeRequestedWill(ConnectionInformation information) {
+        RequestedWill will = requestedWills.remove(information);
         if (will != null) {
             return will;
         }
@@ -133,7 +134,8 @@ final class ConnectInterceptor
         String address =
                 information.getInetAddress().map(InetAddress::getHostAddress).orElse("");
         connections.put(
-                information, new Connection(number, client, asked(information), address, input.getConnectPacket()));
+                information,
+                new Connection(number, client, takeRequestedWill(information), address, input.getConnectPacket()));
     }
 
     /**
@@ -142,7 +144,7 @@ final class ConnectInterceptor
      */
     @Nullable
     Authenticator authenticator(AuthenticatorProviderInput input, Interceptors.Admitting admitting) {
-        if (admitting == Interceptors.Admitting.EDGE || admissions.isPresent()) {
+        if (admitting == Interceptors.Admitting.EDGE || connectAuthenticator.isPresent()) {
             return this;
         }
         RequestedWill will = will(input.getConnectionInformation());
@@ -160,7 +162,7 @@ final class ConnectInterceptor
     public void onConnect(SimpleAuthInput input, SimpleAuthOutput output) {
         Optional<RefusedWill> refused = will(input.getConnectionInformation()).refused();
         // with a security file only who is admitted is told what is wrong with a will
-        if (refused.isEmpty() || admissions.isPresent()) {
+        if (refused.isEmpty() || connectAuthenticator.isPresent()) {
             admit(input, output);
         } else {
             wills.refuse(refused.get(), output);
@@ -181,17 +183,17 @@ final class ConnectInterceptor
         }
         wills.accepted(connection, output);
         if (newSession) {
-            admissions.ifPresent(a -> a.begun(connection, output));
+            connectAuthenticator.ifPresent(a -> a.onNewSession(connection, output));
         }
         sessions.connected(
                 new SessionListener.Accepted(
                         connection.client, connection.number, newSession, connection.maxPacketBytes),
-                admissions.flatMap(a -> a.owner(connection)).orElse(null));
+                connectAuthenticator.flatMap(a -> a.owner(connection)).orElse(null));
     }
 
     private void admit(SimpleAuthInput input, SimpleAuthOutput output) {
         Connection connection = of(input.getConnectionInformation());
-        if (admissions.isEmpty()) {
+        if (connectAuthenticator.isEmpty()) {
             if (connection != null && connection.will.spatial().isPresent()) {
                 wills.admit(connection, output);
             } else {
@@ -201,7 +203,7 @@ final class ConnectInterceptor
             // only a connection from before the edge's start is unknown, and such a one does not send a CONNECT
             output.failAuthentication();
         } else {
-            admissions.get().decide(connection, input, output);
+            connectAuthenticator.get().decide(connection, input, output);
         }
     }
 
@@ -223,7 +225,7 @@ final class ConnectInterceptor
 
     /** The client has sent a DISCONNECT, which counts whatever ends its connection. May be called more than once. */
     private void disconnecting(Connection connection, DisconnectPacket packet) {
-        packet.getSessionExpiryInterval().ifPresent(connection::lasts);
+        packet.getSessionExpiryInterval().ifPresent(connection::sessionExpirySeconds);
         if (packet.getReasonCode() == DisconnectReasonCode.NORMAL_DISCONNECTION) {
             wills.discard(connection);
         }
@@ -242,24 +244,24 @@ final class ConnectInterceptor
         ended(input, false);
     }
 
-    /** @param properly whether the client sent a DISCONNECT that cancels its will */
-    private void ended(DisconnectEventInput input, boolean properly) {
+    /** @param normal whether the client sent a DISCONNECT that cancels its will */
+    private void ended(DisconnectEventInput input, boolean normal) {
         Connection connection = of(input.getConnectionInformation());
         if (connection == null) {
             return;
         }
         connections.remove(input.getConnectionInformation());
         connection.close();
-        boolean sessionEnds = connection.lastsSeconds() == 0;
-        admissions.ifPresent(a -> a.disconnected(connection, sessionEnds));
+        boolean sessionEnds = connection.sessionExpirySeconds() == 0;
+        connectAuthenticator.ifPresent(a -> a.disconnected(connection, sessionEnds));
         if (accepted.remove(connection.client, connection.number) && sessionEnds) {
             pubrecs.forget(connection.client);
         }
         sessions.closed(new SessionListener.Closed(
                 connection.client,
                 connection.number,
-                properly || connection.hasGivenUpWill(),
-                connection.lastsSeconds()));
+                normal || connection.isWillDiscarded(),
+                connection.sessionExpirySeconds()));
     }
 
     /** The connection that a task of HiveMQ belongs to; null if it began before the extension did. */

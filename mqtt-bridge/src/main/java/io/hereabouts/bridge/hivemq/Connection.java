@@ -29,15 +29,15 @@ final class Connection {
     private final String userName;
 
     /** How long the session outlives the connection; a DISCONNECT may change what the CONNECT said. */
-    private volatile long lastsSeconds;
+    private volatile long sessionExpirySeconds;
 
-    private @Nullable CompletableFuture<Optional<RefusedWill>> keptWill;
+    private @Nullable CompletableFuture<Optional<RefusedWill>> storedWill;
     private @Nullable Permissions permissions;
-    private boolean willGivenUp;
+    private boolean willDiscarded;
 
     private @Nullable SubscriptionAuthorizer authorizer;
     private @Nullable Admission admission;
-    private @Nullable Acl rights;
+    private @Nullable Acl acl;
     private @Nullable Future<?> onClose;
     private boolean closed;
 
@@ -49,36 +49,36 @@ final class Connection {
         this.client = client;
         this.keepAliveSeconds = connect.getKeepAlive();
         this.maxPacketBytes = connect.getMaximumPacketSize();
-        this.lastsSeconds = connect.getSessionExpiryInterval();
+        this.sessionExpirySeconds = connect.getSessionExpiryInterval();
     }
 
     /** Sets how long the session outlives the connection. */
-    void lasts(long seconds) {
-        lastsSeconds = seconds;
+    void sessionExpirySeconds(long seconds) {
+        sessionExpirySeconds = seconds;
     }
 
-    long lastsSeconds() {
-        return lastsSeconds;
+    long sessionExpirySeconds() {
+        return sessionExpirySeconds;
     }
 
     /** The result of storing the will in Kafka, which is begun once: why the will is refused, or empty. */
-    synchronized CompletableFuture<Optional<RefusedWill>> keptWill(
+    synchronized CompletableFuture<Optional<RefusedWill>> storedWill(
             Supplier<CompletableFuture<Optional<RefusedWill>>> begin) {
-        CompletableFuture<Optional<RefusedWill>> begun = keptWill;
+        CompletableFuture<Optional<RefusedWill>> begun = storedWill;
         if (begun == null) {
             begun = begin.get();
-            keptWill = begun;
+            storedWill = begun;
         }
         return begun;
     }
 
     /** The will is not published, however the connection ends. */
-    synchronized void giveUpWill() {
-        willGivenUp = true;
+    synchronized void discardWill() {
+        willDiscarded = true;
     }
 
-    synchronized boolean hasGivenUpWill() {
-        return willGivenUp;
+    synchronized boolean isWillDiscarded() {
+        return willDiscarded;
     }
 
     /** Sets what another security extension allows the client, which is known when the client has been let in. */
@@ -105,12 +105,12 @@ final class Connection {
      * Notes the client's admission and rights, if the connection is still open and {@code first} succeeds; else returns
      * false.
      */
-    synchronized boolean admit(Admission shown, Acl granted, BooleanSupplier first) {
+    synchronized boolean admit(Admission admitted, Acl granted, BooleanSupplier first) {
         if (closed || !first.getAsBoolean()) {
             return false;
         }
-        admission = shown;
-        rights = granted;
+        admission = admitted;
+        acl = granted;
         return true;
     }
 
@@ -120,8 +120,8 @@ final class Connection {
     }
 
     /** Empty until the client is admitted, and always if there is no security file. */
-    synchronized Optional<Acl> rights() {
-        return Optional.ofNullable(rights);
+    synchronized Optional<Acl> acl() {
+        return Optional.ofNullable(acl);
     }
 
     /** The user that the client has proved to be; before that, the user name in its CONNECT. */

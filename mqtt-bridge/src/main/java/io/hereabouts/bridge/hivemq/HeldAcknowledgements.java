@@ -57,7 +57,7 @@ final class HeldAcknowledgements
      */
     boolean isIgnored(PublishPacket publish) {
         return publish.getQos() == Qos.EXACTLY_ONCE
-                ? pubrecs.isTaken(client, publish.getPacketId())
+                ? pubrecs.isAccepted(client, publish.getPacketId())
                 : publish.getQos() == Qos.AT_LEAST_ONCE && closing;
     }
 
@@ -86,7 +86,7 @@ final class HeldAcknowledgements
     public void onOutboundPuback(PubackOutboundInput input, PubackOutboundOutput output) {
         CompletableFuture<Void> stored = pubacks.remove(input.getPubackPacket().getPacketIdentifier());
         if (stored != null && !isError(input.getPubackPacket().getReasonCode()) && !succeeded(stored)) {
-            hold(stored, output.async(beyondTimeout()));
+            hold(stored, output.async(asyncTimeout()));
         }
     }
 
@@ -109,13 +109,13 @@ final class HeldAcknowledgements
         } else if (stored.isEmpty()) {
             // nobody has taken this PUBLISH, and HiveMQ forgets its packet id only together with the session
             runtime.metrics().refused("publish", "stale_packet_id");
-            Async<?> held = output.async(beyondTimeout());
+            Async<?> held = output.async(asyncTimeout());
             broker.endSession(client).whenComplete((done, error) -> held.resume());
         } else if (!succeeded(stored.get())) {
             if (stored.get().isCompletedExceptionally()) {
                 pipeline.forget(packetId);
             }
-            hold(stored.get(), output.async(beyondTimeout()));
+            hold(stored.get(), output.async(asyncTimeout()));
         }
     }
 
@@ -133,7 +133,7 @@ final class HeldAcknowledgements
         return stored.isDone() && !stored.isCompletedExceptionally();
     }
 
-    private Duration beyondTimeout() {
+    private Duration asyncTimeout() {
         return runtime.config().timing().publishTimeout().multipliedBy(2).plusSeconds(30);
     }
 

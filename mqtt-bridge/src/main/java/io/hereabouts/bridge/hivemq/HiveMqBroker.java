@@ -124,8 +124,8 @@ public final class HiveMqBroker implements Broker {
     }
 
     @Override
-    public void remind(String client) {
-        var unused = sdk().queues().remind(client).exceptionally(failure -> {
+    public void pollQueue(String client) {
+        var unused = sdk().queues().pollQueue(client).exceptionally(failure -> {
             LOG.warn("HiveMQ does not look into the queue of {}: {}", client, failure.toString());
             return null;
         });
@@ -185,7 +185,7 @@ public final class HiveMqBroker implements Broker {
     }
 
     @Override
-    public CompletionStage<Void> retainNothing(String topic) {
+    public CompletionStage<Void> clearRetained(String topic) {
         return sdk().retained().remove(topic);
     }
 

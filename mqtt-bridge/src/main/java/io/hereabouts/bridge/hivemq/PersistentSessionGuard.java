@@ -43,23 +43,24 @@ final class PersistentSessionGuard {
      * before the client was admitted.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-    void begun(Connection connection, ConnackOutboundOutput output) {
+    void onNewSession(Connection connection, ConnackOutboundOutput output) {
         Optional<Admission> admission = connection.admission();
-        Optional<Acl> rights = connection.rights();
-        if (!persistent || connection.lastsSeconds() == 0 || admission.isEmpty() || rights.isEmpty()) {
+        Optional<Acl> acl = connection.acl();
+        if (!persistent || connection.sessionExpirySeconds() == 0 || admission.isEmpty() || acl.isEmpty()) {
             return;
         }
-        String digest = rights.get().digest(admission.get().user());
+        String digest = acl.get().digest(admission.get().user());
         Async<ConnackOutboundOutput> held = output.async(TIMEOUT);
-        broker.addSubscription(connection.client, HiddenTopics.rights(digest)).whenComplete((stored, failure) -> {
-            if (failure != null) {
-                LOG.warn(
-                        "the session of {} will end with this run of the edge: {}",
-                        connection.client,
-                        failure.toString());
-            }
-            held.resume();
-        });
+        broker.addSubscription(connection.client, HiddenTopics.aclDigest(digest))
+                .whenComplete((stored, failure) -> {
+                    if (failure != null) {
+                        LOG.warn(
+                                "the session of {} will end with this run of the edge: {}",
+                                connection.client,
+                                failure.toString());
+                    }
+                    held.resume();
+                });
     }
 
     /**
@@ -70,7 +71,7 @@ final class PersistentSessionGuard {
      */
     CompletionStage<Boolean> mayClaim(String client, AuthenticationResult.Admitted admitted) {
         return broker.hasSession(client)
-                .thenCompose(there -> there ? claim(client, admitted) : CompletableFuture.completedStage(true));
+                .thenCompose(exists -> exists ? claim(client, admitted) : CompletableFuture.completedStage(true));
     }
 
     private CompletionStage<Boolean> claim(String client, AuthenticationResult.Admitted admitted) {
@@ -79,10 +80,10 @@ final class PersistentSessionGuard {
                         filters,
                         sessions.ownerAtStart(client),
                         admitted.admission().user(),
-                        admitted.rights(),
+                        admitted.acl(),
                         access.isSameUserOnly()))
                 .thenCompose(session -> switch (session) {
-                    case GOES_ON -> CompletableFuture.completedStage(true);
+                    case RESUMES -> CompletableFuture.completedStage(true);
                     case ENDS -> broker.endSession(client).thenApply(ended -> true);
                     case REFUSED -> CompletableFuture.completedStage(false);
                 });

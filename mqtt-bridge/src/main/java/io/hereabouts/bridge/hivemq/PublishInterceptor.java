@@ -90,7 +90,7 @@ final class PublishInterceptor implements ClientInterceptor {
                             new Refusal(ReasonCode.TOPIC_NAME_INVALID, "topics that begin with '$' are the broker's"));
                 } else if (!entities.isEmpty()) {
                     spatial(publish, entities, output);
-                } else if (!security.mayPublish(connection.rights(), publish.getTopic(), Optional.empty())) {
+                } else if (!security.mayPublish(connection.acl(), publish.getTopic(), Optional.empty())) {
                     refuse(publish, output, PublishRules.notAuthorized(publish.getTopic(), Optional.empty()));
                 } else if (publishing.isBridged(publish.getTopic()) && isPermitted(publish)) {
                     bridge(publish, output);
@@ -127,12 +127,11 @@ final class PublishInterceptor implements ClientInterceptor {
                     .decide(
                             PublicationRecords.facts(publish, entities),
                             entity -> isPermitted(publish)
-                                    && security.mayPublish(
-                                            connection.rights(), publish.getTopic(), Optional.of(entity)));
+                                    && security.mayPublish(connection.acl(), publish.getTopic(), Optional.of(entity)));
             if (decision instanceof PublishRules.Refuse refused) {
                 refuse(publish, output, refused);
-            } else if (decision instanceof PublishRules.Take taken) {
-                write(publish, Optional.of(taken.entity()), publicationId(publish));
+            } else if (decision instanceof PublishRules.Accept accepted) {
+                write(publish, Optional.of(accepted.entity()), publicationId(publish));
                 output.preventPublishDelivery();
             }
         }

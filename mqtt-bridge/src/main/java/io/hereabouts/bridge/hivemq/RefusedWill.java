@@ -7,14 +7,14 @@ import java.util.Locale;
 /**
  * Why a CONNECT is refused for its will.
  *
- * @param counted tag of the counter
+ * @param metricTag tag of the counter
  * @param code reason code of the CONNACK
  */
-record RefusedWill(String counted, ReasonCode code, String reason) {
+record RefusedWill(String metricTag, ReasonCode code, String reason) {
 
     /** For what would be refused as a PUBLISH. */
-    static RefusedWill of(PublishRules.Refuse wrong) {
+    static RefusedWill of(PublishRules.Refuse refusal) {
         return new RefusedWill(
-                "will_" + wrong.reason().name().toLowerCase(Locale.ROOT), wrong.code(), "will: " + wrong.text());
+                "will_" + refusal.reason().name().toLowerCase(Locale.ROOT), refusal.code(), "will: " + refusal.text());
     }
 }

@@ -14,18 +14,18 @@ import java.util.Optional;
  *
  * @param refused why the will is refused, if it is
  * @param spatial the will, if it is about an entity and not refused
- * @param carried the will, if it is for the clients of other edges, too
+ * @param bridged the will, if it is for the clients of other edges, too
  */
-record RequestedWill(Optional<RefusedWill> refused, Optional<ClientWill> spatial, Optional<ClientWill> carried) {
+record RequestedWill(Optional<RefusedWill> refused, Optional<ClientWill> spatial, Optional<ClientWill> bridged) {
 
     static final RequestedWill PLAIN = new RequestedWill(Optional.empty(), Optional.empty(), Optional.empty());
 
-    static RequestedWill refused(PublishRules.Refuse wrong) {
-        return new RequestedWill(Optional.of(RefusedWill.of(wrong)), Optional.empty(), Optional.empty());
+    static RequestedWill refused(PublishRules.Refuse refusal) {
+        return new RequestedWill(Optional.of(RefusedWill.of(refusal)), Optional.empty(), Optional.empty());
     }
 
-    static RequestedWill refused(String counted, ReasonCode code, String reason) {
+    static RequestedWill refused(String metricTag, ReasonCode code, String reason) {
         return new RequestedWill(
-                Optional.of(new RefusedWill(counted, code, reason)), Optional.empty(), Optional.empty());
+                Optional.of(new RefusedWill(metricTag, code, reason)), Optional.empty(), Optional.empty());
     }
 }

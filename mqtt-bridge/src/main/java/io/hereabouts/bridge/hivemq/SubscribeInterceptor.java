@@ -104,7 +104,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     constraints,
                     connection.client,
                     connection::maySubscribe,
-                    (filter, neighborhood) -> security.maySubscribe(connection.rights(), filter, neighborhood));
+                    (filter, neighborhood) -> security.maySubscribe(connection.acl(), filter, neighborhood));
         }
 
         @Override

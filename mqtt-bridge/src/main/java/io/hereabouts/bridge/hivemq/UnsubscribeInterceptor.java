@@ -96,7 +96,7 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
             for (int i = 0; i < filters.size(); i++) {
                 String filter = filters.get(i);
                 if (HiddenTopics.isHidden(filter)) {
-                    rewritten.add(HiddenTopics.nothing(i));
+                    rewritten.add(HiddenTopics.placeholder(i));
                 } else {
                     rewritten.add(
                             ids.isEmpty() || HiddenTopics.isStatus(filter)

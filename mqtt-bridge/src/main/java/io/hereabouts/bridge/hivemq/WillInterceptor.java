@@ -93,8 +93,8 @@ final class WillInterceptor {
                     : RequestedWill.PLAIN;
         }
         PublishRules.Decision decision = publishing.rules().decideWill(facts, permitted);
-        return decision instanceof PublishRules.Take taken
-                ? new RequestedWill(Optional.empty(), about.apply(Optional.of(taken.entity())), Optional.empty())
+        return decision instanceof PublishRules.Accept accepted
+                ? new RequestedWill(Optional.empty(), about.apply(Optional.of(accepted.entity())), Optional.empty())
                 : RequestedWill.refused((PublishRules.Refuse) decision);
     }
 
@@ -131,8 +131,8 @@ final class WillInterceptor {
         wills.discard(connection.client, connection.number);
     }
 
-    /** How long {@link #keep} may take. */
-    Duration patience(Connection connection) {
+    /** How long {@link #store} may take. */
+    Duration storeTimeout(Connection connection) {
         return connection.will.spatial().isPresent() ? runtime.config().timing().publishTimeout() : Duration.ZERO;
     }
 
@@ -140,20 +140,20 @@ final class WillInterceptor {
      * Stores the will. Completes with the reason for which the CONNECT is refused; empty if Kafka has the will, or
      * there is none.
      */
-    CompletableFuture<Optional<RefusedWill>> keep(Connection connection) {
+    CompletableFuture<Optional<RefusedWill>> store(Connection connection) {
         return connection
                 .will
                 .spatial()
-                .map(will -> connection.keptWill(() -> keep(connection, will)))
+                .map(will -> connection.storedWill(() -> store(connection, will)))
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     }
 
-    private CompletableFuture<Optional<RefusedWill>> keep(Connection connection, ClientWill will) {
+    private CompletableFuture<Optional<RefusedWill>> store(Connection connection, ClientWill will) {
         return wills.store(will, connection::isClosed).thenApply(stored -> switch (stored) {
             case OK -> Optional.empty();
             case BUFFER_FULL ->
                 Optional.of(new RefusedWill(
-                        "will_no_room",
+                        "will_buffer_full",
                         ReasonCode.QUOTA_EXCEEDED,
                         "the wills of this edge's clients take too much memory, try again later"));
             case KAFKA_DOWN ->
@@ -167,11 +167,11 @@ final class WillInterceptor {
     /** Without a security file: lets the client in when its will is stored. */
     void admit(Connection connection, SimpleAuthOutput output) {
         Async<SimpleAuthOutput> held = output.async(
-                beyondTimeout(),
+                asyncTimeout(),
                 TimeoutFallback.FAILURE,
                 ConnackReasonCode.SERVER_BUSY,
                 "the will was not kept in time");
-        var unused = keep(connection).thenAccept(refused -> {
+        var unused = store(connection).thenAccept(refused -> {
             if (refused.isPresent()) {
                 refuse(refused.get(), held.getOutput());
             } else {
@@ -182,7 +182,7 @@ final class WillInterceptor {
     }
 
     void refuse(RefusedWill will, SimpleAuthOutput output) {
-        runtime.metrics().refused("connect", will.counted());
+        runtime.metrics().refused("connect", will.metricTag());
         output.failAuthentication(ReasonCodes.connack(will.code()), will.reason());
     }
 
@@ -191,7 +191,7 @@ final class WillInterceptor {
      * the will.
      */
     void accepted(Connection connection, ConnackOutboundOutput output) {
-        connection.will.carried().ifPresent(wills::storeBridged);
+        connection.will.bridged().ifPresent(wills::storeBridged);
         ClientWill will = connection.will.spatial().orElse(null);
         if (will == null) {
             return;
@@ -199,29 +199,29 @@ final class WillInterceptor {
         Publication publication = will.publication();
         if (!connection.mayPublish(publication.getTopic(), publication.getQos(), publication.getRetain())) {
             RefusedWill denied = RefusedWill.of(PublishRules.notAuthorized(publication.getTopic(), will.entity()));
-            connection.denied(security.audit(), "connect", denied.counted(), denied.reason());
+            connection.denied(security.audit(), "connect", denied.metricTag(), denied.reason());
             disconnect(connection, denied);
             return;
         }
-        CompletableFuture<Optional<RefusedWill>> kept = keep(connection);
-        if (kept.isDone()) {
-            kept.join().ifPresent(refused -> disconnect(connection, refused));
+        CompletableFuture<Optional<RefusedWill>> stored = store(connection);
+        if (stored.isDone()) {
+            stored.join().ifPresent(refused -> disconnect(connection, refused));
             return;
         }
-        Async<ConnackOutboundOutput> held = output.async(beyondTimeout());
-        var unused = kept.thenAccept(refused -> {
+        Async<ConnackOutboundOutput> held = output.async(asyncTimeout());
+        var unused = stored.thenAccept(refused -> {
             held.resume();
             refused.ifPresent(why -> disconnect(connection, why));
         });
     }
 
     private void disconnect(Connection connection, RefusedWill refused) {
-        runtime.metrics().refused("connect", refused.counted());
-        connection.giveUpWill();
+        runtime.metrics().refused("connect", refused.metricTag());
+        connection.discardWill();
         var unused = broker.disconnect(connection.client, refused.code(), refused.reason());
     }
 
-    private Duration beyondTimeout() {
+    private Duration asyncTimeout() {
         return runtime.config().timing().publishTimeout().multipliedBy(2).plusSeconds(30);
     }
 }

@@ -27,7 +27,7 @@ final class StatusBoard {
     /** Who tells clients. */
     public interface Output {
         /** @param neighborhoodId as the client named it */
-        void tell(String client, String topic, String neighborhoodId, byte[] json);
+        void send(String client, String topic, String neighborhoodId, byte[] json);
     }
 
     private final SubscriptionTable subscriptions;
@@ -54,10 +54,10 @@ final class StatusBoard {
     public void changed(Status status) {
         Status before = known.put(status.neighborhood(), status);
         if (!status.equals(before) && !wanted.isEmpty()) {
-            Set<Name> told = new HashSet<>();
+            Set<Name> sent = new HashSet<>();
             subscriptions.forEachOf(status.neighborhood(), subscription -> {
-                if (told.add(Name.of(subscription))) {
-                    tell(subscription);
+                if (sent.add(Name.of(subscription))) {
+                    send(subscription);
                 }
             });
         }
@@ -65,7 +65,7 @@ final class StatusBoard {
 
     /** The subscription is served from now on. */
     public void subscribed(Subscription subscription) {
-        tell(subscription);
+        send(subscription);
     }
 
     /**
@@ -73,7 +73,7 @@ final class StatusBoard {
      *
      * @return false if it has {@value #MAX_FILTERS} topic filters already; then nothing has changed
      */
-    public boolean want(String client, TopicFilter filter) {
+    public boolean subscribe(String client, TopicFilter filter) {
         Map<TopicFilter, Boolean> filters = wanted.computeIfAbsent(client, c -> new HashMap<>());
         if (filters.size() >= MAX_FILTERS && !filters.containsKey(filter)) {
             return false;
@@ -85,32 +85,32 @@ final class StatusBoard {
     /** The broker has stored the topic filter: tells the client the status of its neighborhoods that match. */
     public void stored(String client, TopicFilter filter) {
         wanted.computeIfAbsent(client, c -> new HashMap<>()).put(filter, true);
-        Set<Name> told = new HashSet<>();
+        Set<Name> sent = new HashSet<>();
         for (Subscription subscription : subscriptions.ofClient(client)) {
             if (subscription
                             .name()
                             .map(HiddenTopics::status)
                             .filter(filter::matches)
                             .isPresent()
-                    && told.add(Name.of(subscription))) {
-                tell(subscription);
+                    && sent.add(Name.of(subscription))) {
+                send(subscription);
             }
         }
     }
 
     /** For each client, the topic filters that the broker has stored; a copy. */
-    public Map<String, Set<TopicFilter>> told() {
-        Map<String, Set<TopicFilter>> told = new HashMap<>();
+    public Map<String, Set<TopicFilter>> sent() {
+        Map<String, Set<TopicFilter>> sent = new HashMap<>();
         wanted.forEach((client, filters) -> filters.forEach((filter, stored) -> {
             if (stored) {
-                told.computeIfAbsent(client, c -> new HashSet<>()).add(filter);
+                sent.computeIfAbsent(client, c -> new HashSet<>()).add(filter);
             }
         }));
-        return told;
+        return sent;
     }
 
     /** The client does not want that any more. */
-    public void unwant(String client, String topicFilter) {
+    public void unsubscribe(String client, String topicFilter) {
         wanted.computeIfPresent(client, (c, filters) -> {
             filters.keySet().removeIf(filter -> filter.value().equals(topicFilter));
             return filters.isEmpty() ? null : filters;
@@ -127,7 +127,7 @@ final class StatusBoard {
         known.keySet().retainAll(held);
     }
 
-    private void tell(Subscription subscription) {
+    private void send(Subscription subscription) {
         Status status = known.get(subscription.neighborhood());
         Map<TopicFilter, Boolean> filters = wanted.get(subscription.client());
         if (status == null || filters == null || subscription.name().isEmpty()) {
@@ -137,7 +137,7 @@ final class StatusBoard {
         String topic = HiddenTopics.status(id);
         if (filters.entrySet().stream()
                 .anyMatch(filter -> filter.getValue() && filter.getKey().matches(topic))) {
-            output.tell(subscription.client(), topic, id, status.json());
+            output.send(subscription.client(), topic, id, status.json());
         }
     }
 

@@ -42,7 +42,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         this.board =
                 new StatusBoard(subscriptions.table(), (client, topic, id, json) -> sender.send(client, topic, id, json)
                         .whenComplete((sent, failure) ->
-                                runtime.metrics().status(failure == null && sent ? "told" : "not_taken")));
+                                runtime.metrics().status(failure == null && sent ? "sent" : "not_sent")));
         runtime.every(EdgeRuntime.SWEEP, () -> board.retain(subscriptions.neighborhoods()));
     }
 
@@ -56,7 +56,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
     }
 
     private PendingFilter.Verdict reserve(String client, TopicFilter filter) {
-        if (board.want(client, filter)) {
+        if (board.subscribe(client, filter)) {
             return PendingFilter.Verdict.GRANTED;
         }
         runtime.metrics().refused("subscribe", "many_status_filters");
@@ -68,7 +68,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
 
     /** Ends a subscription to status topics. */
     public void unsubscribe(String client, String topicFilter) {
-        runtime.loop().execute(() -> board.unwant(client, topicFilter));
+        runtime.loop().execute(() -> board.unsubscribe(client, topicFilter));
     }
 
     /** Serves a topic filter that the broker has stored, and sends the present statuses. */
@@ -78,7 +78,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
 
     /** The topic filters that are served, by client; a copy. */
     public Map<String, Set<TopicFilter>> served() {
-        return board.told();
+        return board.sent();
     }
 
     /** Records the status in a resolver's answer. To be called while the request is still open. */

@@ -57,22 +57,22 @@ final class BridgedMessageDispatcher implements DeliveryConsumer.Records {
     /** Records of the Kafka topic of messages, in the order of each partition. */
     @Override
     public BatchResult received(List<InboundRecord> records) {
-        List<CompletableFuture<?>> taken = new ArrayList<>();
+        List<CompletableFuture<?>> published = new ArrayList<>();
         for (InboundRecord record : records) {
             try {
-                received(record, taken);
+                received(record, published);
             } catch (UndecodableException | IllegalArgumentException e) {
                 metrics.ignored("undecodable");
                 LOG.warn("message left out: {}", e.getMessage());
             }
         }
         // the next batch is read while the broker takes this one
-        CompletableFuture<Void> room = lastBatch;
-        lastBatch = CompletableFuture.allOf(taken.toArray(new CompletableFuture<?>[0]));
-        return new BatchResult(lastBatch, room, "");
+        CompletableFuture<Void> capacity = lastBatch;
+        lastBatch = CompletableFuture.allOf(published.toArray(new CompletableFuture<?>[0]));
+        return new BatchResult(lastBatch, capacity, "");
     }
 
-    private void received(InboundRecord record, List<CompletableFuture<?>> taken) throws UndecodableException {
+    private void received(InboundRecord record, List<CompletableFuture<?>> published) throws UndecodableException {
         Publication message = Framing.decode(record.value(), Publication.class);
         if (message.getEdge().equals(edge.value())
                 || !topics.matches(TopicName.parse(message.getTopic()).value())) {
@@ -83,14 +83,14 @@ final class BridgedMessageDispatcher implements DeliveryConsumer.Records {
         if (expiresAt <= clock.millis()) {
             metrics.dropped(DropReason.EXPIRED, message.getQos());
         } else if (broker.isRunning()) {
-            metrics.carried("in");
-            taken.add(broker.publish(message, expiresAt)
+            metrics.bridged("in");
+            published.add(broker.publish(message, expiresAt)
                     .toCompletableFuture()
-                    .whenComplete((ok, failure) -> handedOver(message, failure)));
+                    .whenComplete((ok, failure) -> onPublished(message, failure)));
         }
     }
 
-    private void handedOver(Publication message, @Nullable Throwable failure) {
+    private void onPublished(Publication message, @Nullable Throwable failure) {
         if (failure != null) {
             metrics.dropped(DropReason.NOT_BRIDGED, message.getQos());
             LOG.warn("the broker did not take a message on {}: {}", message.getTopic(), failure.toString());

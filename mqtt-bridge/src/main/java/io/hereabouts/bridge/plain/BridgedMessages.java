@@ -30,7 +30,7 @@ public final class BridgedMessages {
                     runtime,
                     "messages",
                     config.topics().messages(),
-                    config.keepsSessions() ? DeliveryConsumer.Start.CONTINUE : DeliveryConsumer.Start.END,
+                    config.persistsSessions() ? DeliveryConsumer.Start.CONTINUE : DeliveryConsumer.Start.END,
                     config.topics().messagesGroup(config.edge()),
                     new BridgedMessageDispatcher(runtime, retained, broker));
         }

@@ -50,7 +50,7 @@ final class MessageWriter implements Publishing.BridgedSink {
 
     @Override
     public boolean canRetain(String topic, int framed) {
-        return retained.hasRoom(topic, framed);
+        return retained.hasCapacity(topic, framed);
     }
 
     @Override
@@ -73,17 +73,21 @@ final class MessageWriter implements Publishing.BridgedSink {
     }
 
     /** Sends both records at once, so that what the publisher sends next cannot overtake one of them. */
-    private CompletableFuture<Void> write(EdgeProducer by, Publication message, byte[] record) {
-        CompletableFuture<Void> carried = send(by, messages, message.getTopic(), record);
+    private CompletableFuture<Void> write(EdgeProducer sender, Publication message, byte[] record) {
+        CompletableFuture<Void> bridged = send(sender, messages, message.getTopic(), record);
         return message.getRetain()
                 ? CompletableFuture.allOf(
-                        carried,
-                        send(by, last, message.getTopic(), message.getPayload().hasRemaining() ? record : null))
-                : carried;
+                        bridged,
+                        send(
+                                sender,
+                                last,
+                                message.getTopic(),
+                                message.getPayload().hasRemaining() ? record : null))
+                : bridged;
     }
 
-    private static CompletableFuture<Void> send(EdgeProducer by, Target to, String topic, byte @Nullable [] value) {
+    private static CompletableFuture<Void> send(EdgeProducer sender, Target to, String topic, byte @Nullable [] value) {
         byte[] key = topic.getBytes(StandardCharsets.UTF_8);
-        return by.send(to.kafkaTopic(), Partitions.partitionOf(key, to.partitions()), key, value);
+        return sender.send(to.kafkaTopic(), Partitions.partitionOf(key, to.partitions()), key, value);
     }
 }

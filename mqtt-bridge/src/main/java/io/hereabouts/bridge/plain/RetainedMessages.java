@@ -25,10 +25,10 @@ final class RetainedMessages {
 
     private final long maxBytes;
     private final Map<String, Retained> last = new ConcurrentHashMap<>();
-    private final Map<String, Long> doubts = new ConcurrentHashMap<>();
+    private final Map<String, Long> unsettled = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
 
-    /** @param maxBytes of memory that {@link #hasRoom} allows */
+    /** @param maxBytes of memory that {@link #hasCapacity} allows */
     public RetainedMessages(long maxBytes) {
         this.maxBytes = maxBytes;
     }
@@ -57,7 +57,7 @@ final class RetainedMessages {
      * known.
      */
     public void writing(String topic) {
-        doubts.put(topic, NOT_YET);
+        unsettled.put(topic, NOT_YET);
     }
 
     /**
@@ -65,7 +65,7 @@ final class RetainedMessages {
      * while.
      */
     public void written(String topic, long now) {
-        doubts.put(topic, now + QUIET_MILLIS);
+        unsettled.put(topic, now + QUIET_MILLIS);
     }
 
     /**
@@ -74,7 +74,7 @@ final class RetainedMessages {
      */
     public Map<String, Long> due(long now) {
         Map<String, Long> due = new HashMap<>();
-        doubts.forEach((topic, at) -> {
+        unsettled.forEach((topic, at) -> {
             if (at <= now) {
                 due.put(topic, at);
             }
@@ -88,7 +88,7 @@ final class RetainedMessages {
      * @param at as {@link #due} has it
      */
     public void settled(String topic, long at) {
-        doubts.remove(topic, at);
+        unsettled.remove(topic, at);
     }
 
     /** What is retained, unless it has expired. */
@@ -106,7 +106,7 @@ final class RetainedMessages {
     }
 
     /** Whether there is memory to retain a record of this length. */
-    public boolean hasRoom(String topic, int framed) {
+    public boolean hasCapacity(String topic, int framed) {
         Retained before = last.get(topic);
         return bytes.get() - (before == null ? 0 : size(before)) + Retained.bytes(key(topic), framed) <= maxBytes;
     }

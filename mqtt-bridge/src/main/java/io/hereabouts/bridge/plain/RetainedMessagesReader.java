@@ -30,9 +30,9 @@ final class RetainedMessagesReader {
     private static final long SWEEP_MILLIS = 60_000;
 
     /** Messages that the broker is given at a time, and how long it may take. */
-    private static final int AT_A_TIME = 500;
+    private static final int BATCH_SIZE = 500;
 
-    private static final int BROKER_SECONDS = 30;
+    private static final int BROKER_TIMEOUT_SECONDS = 30;
 
     private final EdgeRuntime runtime;
     private final TopicReader reader;
@@ -98,20 +98,20 @@ final class RetainedMessagesReader {
 
     /** Gives the broker what Kafka says of these topics. */
     private void settle(Map<String, Long> topics) {
-        List<CompletableFuture<?>> some = new ArrayList<>();
+        List<CompletableFuture<?>> batch = new ArrayList<>();
         for (Map.Entry<String, Long> each : topics.entrySet()) {
-            some.add(settle(each.getKey()).thenRun(() -> retained.settled(each.getKey(), each.getValue())));
-            if (some.size() == AT_A_TIME) {
-                await(some);
-                some.clear();
+            batch.add(settle(each.getKey()).thenRun(() -> retained.settled(each.getKey(), each.getValue())));
+            if (batch.size() == BATCH_SIZE) {
+                await(batch);
+                batch.clear();
             }
         }
-        await(some);
+        await(batch);
     }
 
-    private static void await(List<CompletableFuture<?>> some) {
-        CompletableFuture.allOf(some.toArray(new CompletableFuture<?>[0]))
-                .orTimeout(BROKER_SECONDS, TimeUnit.SECONDS)
+    private static void await(List<CompletableFuture<?>> batch) {
+        CompletableFuture.allOf(batch.toArray(new CompletableFuture<?>[0]))
+                .orTimeout(BROKER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 
@@ -119,7 +119,7 @@ final class RetainedMessagesReader {
 
         Retained last = retained.get(name, runtime.now()).orElse(null);
         if (last == null) {
-            return broker.retainNothing(name).toCompletableFuture();
+            return broker.clearRetained(name).toCompletableFuture();
         }
         try {
             return broker.retain(last.publication(), last.expiresAt()).toCompletableFuture();

@@ -46,7 +46,7 @@ public final class PendingPubrecs {
      * lost its notes of the client id: it drops them when any connection with that id ends whose session is not to last,
      * even one that it refused.
      */
-    public boolean isTaken(String client, int packetId) {
+    public boolean isAccepted(String client, int packetId) {
         return of(client, packetId)
                 .filter(stored -> !stored.isCompletedExceptionally())
                 .isPresent();

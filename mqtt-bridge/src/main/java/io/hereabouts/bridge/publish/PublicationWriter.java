@@ -23,7 +23,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
  */
 public final class PublicationWriter {
 
-    static final Then NOTHING = (by, at, done) -> done.complete(null);
+    static final Callback NO_CALLBACK = (sender, at, done) -> done.complete(null);
 
     private final EdgeProducer producer;
     private final EdgeProducer qos2Producer;
@@ -34,9 +34,9 @@ public final class PublicationWriter {
     private static final class Target {
         final String topic;
         final Generation generation;
-        final AtomicLong underway = new AtomicLong();
+        final AtomicLong inFlight = new AtomicLong();
         final CompletableFuture<Void> settled = new CompletableFuture<>();
-        volatile boolean left;
+        volatile boolean retired;
 
         Target(TopicCatalogue topics) {
             this.topic = topics.publications();
@@ -44,7 +44,7 @@ public final class PublicationWriter {
         }
 
         void ended() {
-            if (underway.decrementAndGet() == 0 && left) {
+            if (inFlight.decrementAndGet() == 0 && retired) {
                 settled.complete(null);
             }
         }
@@ -60,7 +60,7 @@ public final class PublicationWriter {
 
     /** Runs another write of QoS 0 within the same buffer limit; fails at once if so many bytes exceed it. */
     public CompletableFuture<Void> withinQos0Limit(int bytes, Supplier<CompletableFuture<Void>> write) {
-        return qos0.in(bytes, write);
+        return qos0.reserve(bytes, write);
     }
 
     /** The generation that publications go to. */
@@ -75,9 +75,9 @@ public final class PublicationWriter {
      */
     public CompletableFuture<Void> switchTo(TopicCatalogue topics) {
         Target before = target;
-        before.underway.incrementAndGet();
+        before.inFlight.incrementAndGet();
         target = new Target(topics);
-        before.left = true;
+        before.retired = true;
         before.ended();
         return before.settled;
     }
@@ -89,7 +89,7 @@ public final class PublicationWriter {
     private Target begin() {
         while (true) {
             Target now = target;
-            now.underway.incrementAndGet();
+            now.inFlight.incrementAndGet();
             if (now == target) {
                 return now;
             }
@@ -98,18 +98,18 @@ public final class PublicationWriter {
     }
 
     /** Waits until one more Kafka topic can be written to; false if it cannot yet. For a thread that can wait. */
-    public boolean learn(String topic) throws InterruptedException {
-        return producer.learn(topic) && qos2Producer.learn(topic);
+    public boolean fetchMetadata(String topic) throws InterruptedException {
+        return producer.fetchMetadata(topic) && qos2Producer.fetchMetadata(topic);
     }
 
     /** Another record that has to be in Kafka before the write is complete; written once the publication is there. */
-    public interface Then {
+    public interface Callback {
         /**
-         * @param by the producer of the publication, in whose callback this is called
+         * @param sender the producer of the publication, in whose callback this is called
          * @param at where the publication is
          * @param done to be completed
          */
-        void stored(EdgeProducer by, SourcePosition at, CompletableFuture<Void> done);
+        void stored(EdgeProducer sender, SourcePosition at, CompletableFuture<Void> done);
     }
 
     /**
@@ -119,27 +119,27 @@ public final class PublicationWriter {
     public CompletableFuture<Void> reroute(int qos, EntityId entity, byte[] publication, RerouteHeader header) {
         List<Header> headers = List.of(new RecordHeader(RerouteHeader.HEADER, header.bytes()));
         return qos == 0
-                ? qos0.in(publication.length, () -> write(producer, entity, publication, headers, NOTHING))
-                : write(qos2Producer, entity, publication, headers, NOTHING);
+                ? qos0.reserve(publication.length, () -> write(producer, entity, publication, headers, NO_CALLBACK))
+                : write(qos2Producer, entity, publication, headers, NO_CALLBACK);
     }
 
     /** Writes a publication as {@link Publishing#write} describes, and another record after it. */
-    public CompletableFuture<Void> write(int qos, EntityId entity, byte[] publication, Then then) {
+    public CompletableFuture<Void> write(int qos, EntityId entity, byte[] publication, Callback callback) {
         return qos == 0
-                ? qos0.in(publication.length, () -> write(producer, entity, publication, List.of(), then))
-                : write(qos == 1 ? producer : qos2Producer, entity, publication, List.of(), then);
+                ? qos0.reserve(publication.length, () -> write(producer, entity, publication, List.of(), callback))
+                : write(qos == 1 ? producer : qos2Producer, entity, publication, List.of(), callback);
     }
 
     private CompletableFuture<Void> write(
-            EdgeProducer by, EntityId entity, byte[] publication, List<Header> headers, Then then) {
+            EdgeProducer sender, EntityId entity, byte[] publication, List<Header> headers, Callback callback) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         byte[] key = entity.bytes();
         Target to = begin();
         int partition = Partitions.partitionOf(key, to.generation.partitions());
-        by.send(new ProducerRecord<>(to.topic, partition, key, publication, headers), (offset, failure) -> {
+        sender.send(new ProducerRecord<>(to.topic, partition, key, publication, headers), (offset, failure) -> {
             to.ended();
             if (failure == null) {
-                then.stored(by, new SourcePosition(to.generation.number(), offset), done);
+                callback.stored(sender, new SourcePosition(to.generation.number(), offset), done);
             } else {
                 done.completeExceptionally(failure);
             }

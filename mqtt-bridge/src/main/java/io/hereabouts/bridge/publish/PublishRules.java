@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class PublishRules {
 
     /** What to do with the PUBLISH. */
-    public sealed interface Decision permits Take, Refuse {}
+    public sealed interface Decision permits Accept, Refuse {}
 
     /** It goes to Kafka under this entity. */
-    public record Take(EntityId entity) implements Decision {}
+    public record Accept(EntityId entity) implements Decision {}
 
     /**
      * It is refused: at QoS 0 dropped and counted, else answered.
@@ -94,7 +94,7 @@ public final class PublishRules {
     public Decision decide(Facts facts, Predicate<EntityId> permitted) {
         Decision decision = decideWill(facts, permitted);
         // at QoS 2 it is accepted nevertheless, and written when Kafka answers
-        return decision instanceof Take && kafkaDown.getAsBoolean() && facts.qos() != EXACTLY_ONCE
+        return decision instanceof Accept && kafkaDown.getAsBoolean() && facts.qos() != EXACTLY_ONCE
                 ? kafkaDown()
                 : decision;
     }
@@ -134,7 +134,7 @@ public final class PublishRules {
             return retainedFull("no more publications with '" + property + "'");
         }
 
-        return new Take(entity);
+        return new Accept(entity);
     }
 
     /**

@@ -96,7 +96,7 @@ public final class Publishing {
         }
         return publication.getRetain()
                 ? retained.write(qos, entity.get(), publication)
-                : writer.write(qos, entity.get(), Framing.encode(publication), PublicationWriter.NOTHING);
+                : writer.write(qos, entity.get(), Framing.encode(publication), PublicationWriter.NO_CALLBACK);
     }
 
     /** Counts the final result of a {@link #write}. */
@@ -106,7 +106,7 @@ public final class Publishing {
         } else if (entity.isPresent()) {
             runtime.metrics().published(qos);
         } else {
-            runtime.metrics().carried("out");
+            runtime.metrics().bridged("out");
         }
     }
 }

@@ -9,7 +9,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 final class Qos0BufferLimit {
 
     private final long bytes;
-    private final AtomicLong underway = new AtomicLong();
+    private final AtomicLong inFlight = new AtomicLong();
 
     /** @param bytes that may be on their way at a time */
     public Qos0BufferLimit(long bytes) {
@@ -17,11 +17,11 @@ final class Qos0BufferLimit {
     }
 
     /** Writes if there is room, and takes the room until the write has ended; fails at once if there is none. */
-    public CompletableFuture<Void> in(int size, Supplier<CompletableFuture<Void>> write) {
-        if (underway.addAndGet(size) > bytes) {
-            underway.addAndGet(-size);
+    public CompletableFuture<Void> reserve(int size, Supplier<CompletableFuture<Void>> write) {
+        if (inFlight.addAndGet(size) > bytes) {
+            inFlight.addAndGet(-size);
             return CompletableFuture.failedFuture(new TimeoutException("QoS 0 buffer is full"));
         }
-        return write.get().whenComplete((done, failure) -> underway.addAndGet(-size));
+        return write.get().whenComplete((done, failure) -> inFlight.addAndGet(-size));
     }
 }

@@ -53,10 +53,10 @@ final class UnreleasedIds implements AutoCloseable {
      *
      * @throws UncheckedIOException if the file cannot be made or read
      */
-    public static UnreleasedIds open(Path folder) {
-        Path path = folder.resolve("hereabouts-unreleased");
+    public static UnreleasedIds open(Path directory) {
+        Path path = directory.resolve("hereabouts-unreleased");
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             byte[] slots = Files.exists(path) ? Files.readAllBytes(path) : new byte[0];
             UnreleasedIds ids = new UnreleasedIds(new RandomAccessFile(path.toFile(), "rw"));
             for (int slot = 0; slot < Math.min(SLOTS, slots.length / SLOT_BYTES); slot++) {

@@ -36,7 +36,7 @@ final class LastDeliveredPositions {
                 + (long) HANDLE_BYTES * live.handles().size();
     }
 
-    private void forgetEldest() {
+    private void evictEldest() {
         Iterator<Map.Entry<RetainedKey, Live>> eldest = all.entrySet().iterator();
         while (bytes > MAX_BYTES && eldest.hasNext()) {
             Map.Entry<RetainedKey, Live> next = eldest.next();
@@ -54,14 +54,14 @@ final class LastDeliveredPositions {
     }
 
     /** A publication has come. */
-    void note(RetainedKey key, SourcePosition position, List<Long> handles, long arrival) {
+    void record(RetainedKey key, SourcePosition position, List<Long> handles, long arrival) {
         Live live = new Live(position, List.copyOf(handles), arrival);
         Live before = all.put(key, live);
         bytes += bytes(key, live) - (before == null ? 0 : bytes(key, before));
         if (before == null) {
             byEntity.computeIfAbsent(key.entity(), e -> new HashSet<>(2)).add(key);
         }
-        forgetEldest();
+        evictEldest();
     }
 
     /**

@@ -82,7 +82,7 @@ final class RetainedDeliveries {
     public void live(String entity, Publication publication, SourcePosition position, List<Long> handles) {
         // also if it is not retained: an older one that is may be on its way here
         if (publication.getRetain() || !table.isEmpty()) {
-            live.note(new RetainedKey(publication.getTopic(), entity), position, handles, ++clock);
+            live.record(new RetainedKey(publication.getTopic(), entity), position, handles, ++clock);
         }
     }
 
@@ -104,7 +104,7 @@ final class RetainedDeliveries {
      *
      * @param neighborhoods those that there are subscriptions to
      */
-    public void measure(Set<NeighborhoodId> neighborhoods) {
+    public void sweep(Set<NeighborhoodId> neighborhoods) {
         if (since.size() > 2 * subscriptions.size() + SLACK) {
             since.keySet().removeIf(key -> subscriptions.get(key) == null);
         }
@@ -112,21 +112,21 @@ final class RetainedDeliveries {
     }
 
     /** Delivers the publications to the subscriptions that are missing them. */
-    public void handOut(List<RetainedCandidate> all, long now) {
-        all.forEach(each -> handOut(each, now));
+    public void deliver(List<RetainedCandidate> all, long now) {
+        all.forEach(each -> deliver(each, now));
     }
 
-    private void handOut(RetainedCandidate handOut, long now) {
-        Retained retained = handOut.retained();
+    private void deliver(RetainedCandidate deliver, long now) {
+        Retained retained = deliver.retained();
         RetainedKey key = retained.key();
         Set<Subscription> to = new LinkedHashSet<>();
-        for (Subscription asked : handOut.subscriptions()) {
-            Subscription current = subscriptions.get(asked.key());
-            if (current != null && current.neighborhood().equals(asked.neighborhood())) {
+        for (Subscription requested : deliver.subscriptions()) {
+            Subscription current = subscriptions.get(requested.key());
+            if (current != null && current.neighborhood().equals(requested.neighborhood())) {
                 to.add(current);
             }
         }
-        handOut.neighborhoods()
+        deliver.neighborhoods()
                 .forEach((neighborhood, asOf) ->
                         subscriptions.forEachMatching(neighborhood.handle(), key.topic(), subscription -> {
                             if (subscription.constraint().matches(retained.candidate(neighborhood::equals))

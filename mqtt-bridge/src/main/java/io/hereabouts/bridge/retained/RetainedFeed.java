@@ -32,11 +32,11 @@ import java.util.function.Predicate;
 final class RetainedFeed {
 
     /** How many candidates of one key wait: the first, because it may be due soon, and the last. */
-    private static final int OF_ONE_KEY = 2;
+    private static final int MAX_PER_KEY = 2;
 
-    private record Fresh(RetainedRequest wanted, long until) {}
+    private record Pending(RetainedRequest request, long until) {}
 
-    private record Young(Subscription subscription, long until) {}
+    private record Recent(Subscription subscription, long until) {}
 
     private record Arrival(NeighborhoodId neighborhood, Set<String> entities, long asOf, long until) {}
 
@@ -49,7 +49,7 @@ final class RetainedFeed {
             this.retained = retained;
         }
 
-        void alsoFor(Candidate other) {
+        void merge(Candidate other) {
             subscriptions.addAll(other.subscriptions);
             other.neighborhoods.forEach((n, asOf) -> neighborhoods.merge(n, asOf, Math::max));
         }
@@ -58,8 +58,8 @@ final class RetainedFeed {
     private final RetainedTable table;
     private final Membership members;
     private final long graceMillis;
-    private final Deque<Fresh> fresh = new ArrayDeque<>();
-    private final List<Young> young = new ArrayList<>();
+    private final Deque<Pending> pending = new ArrayDeque<>();
+    private final List<Recent> recent = new ArrayList<>();
     private final List<Arrival> arrivals = new ArrayList<>();
     private final Map<RetainedKey, Deque<Candidate>> waiting = new LinkedHashMap<>();
     private long servedUpTo;
@@ -72,18 +72,18 @@ final class RetainedFeed {
     }
 
     /** A subscription begins to be served. */
-    public void subscribed(RetainedRequest wanted, long now) {
-        fresh.add(new Fresh(wanted, now + graceMillis));
+    public void subscribed(RetainedRequest request, long now) {
+        pending.add(new Pending(request, now + graceMillis));
     }
 
     /** Whether there are new subscriptions, and something for them. */
-    public boolean hasFresh() {
-        return !fresh.isEmpty() && !table.isEmpty();
+    public boolean hasPending() {
+        return !pending.isEmpty() && !table.isEmpty();
     }
 
     /** The number of the last new subscription. */
-    public long lastFresh() {
-        return fresh.isEmpty() ? servedUpTo : fresh.getLast().wanted().since();
+    public long lastPending() {
+        return pending.isEmpty() ? servedUpTo : pending.getLast().request().since();
     }
 
     /**
@@ -92,13 +92,13 @@ final class RetainedFeed {
      */
     public Set<NeighborhoodId> neighborhoods() {
         Set<NeighborhoodId> all = new HashSet<>();
-        for (Fresh each : fresh) {
-            Subscription subscription = each.wanted().subscription();
-            if (each.wanted().retained() && !subscription.neighborhood().isEverywhere()) {
+        for (Pending each : pending) {
+            Subscription subscription = each.request().subscription();
+            if (each.request().retained() && !subscription.neighborhood().isEverywhere()) {
                 all.add(subscription.neighborhood());
             }
         }
-        for (Young each : young) {
+        for (Recent each : recent) {
             if (!each.subscription().neighborhood().isEverywhere()) {
                 all.add(each.subscription().neighborhood());
             }
@@ -113,15 +113,15 @@ final class RetainedFeed {
      * @param since the number of the last of them
      */
     public void serve(long since, long now) {
-        while (!fresh.isEmpty() && fresh.getFirst().wanted().since() <= since) {
-            RetainedRequest wanted = fresh.removeFirst().wanted();
-            servedUpTo = wanted.since();
-            if (wanted.retained()) {
-                Subscription subscription = wanted.subscription();
+        while (!pending.isEmpty() && pending.getFirst().request().since() <= since) {
+            RetainedRequest request = pending.removeFirst().request();
+            servedUpTo = request.since();
+            if (request.retained()) {
+                Subscription subscription = request.subscription();
                 forEachOf(
                         subscription,
                         retained -> candidate(retained).subscriptions.add(subscription));
-                young.add(new Young(subscription, now + graceMillis));
+                recent.add(new Recent(subscription, now + graceMillis));
             }
         }
     }
@@ -129,7 +129,7 @@ final class RetainedFeed {
     /** Something is retained that was not before. */
     public void changed(Retained retained) {
         String entity = retained.key().entity();
-        for (Young each : young) {
+        for (Recent each : recent) {
             if (isFor(each.subscription(), retained)) {
                 candidate(retained).subscriptions.add(each.subscription());
             }
@@ -157,7 +157,7 @@ final class RetainedFeed {
         Arrival arrival = new Arrival(neighborhood, Set.copyOf(entities), servedUpTo, now + graceMillis);
         arrivals.add(arrival);
         for (String entity : entities) {
-            for (Retained retained : table.about(entity)) {
+            for (Retained retained : table.ofEntity(entity)) {
                 candidate(retained).neighborhoods.merge(neighborhood, arrival.asOf(), Math::max);
             }
         }
@@ -165,10 +165,10 @@ final class RetainedFeed {
 
     /** Forgets occasions whose time of grace is over, and new subscriptions if nothing was retained all that time. */
     public void tick(long now) {
-        young.removeIf(each -> each.until() <= now);
+        recent.removeIf(each -> each.until() <= now);
         arrivals.removeIf(each -> each.until() <= now);
-        while (table.isEmpty() && !fresh.isEmpty() && fresh.getFirst().until() <= now) {
-            servedUpTo = fresh.removeFirst().wanted().since();
+        while (table.isEmpty() && !pending.isEmpty() && pending.getFirst().until() <= now) {
+            servedUpTo = pending.removeFirst().request().since();
         }
     }
 
@@ -190,7 +190,7 @@ final class RetainedFeed {
             while (!ofKey.isEmpty() && routed.test(ofKey.getFirst().retained)) {
                 Candidate next = ofKey.removeFirst();
                 if (last != null) {
-                    next.alsoFor(last);
+                    next.merge(last);
                 }
                 last = next;
             }
@@ -208,15 +208,15 @@ final class RetainedFeed {
     }
 
     private Candidate candidate(Retained retained) {
-        Deque<Candidate> ofKey = waiting.computeIfAbsent(retained.key(), k -> new ArrayDeque<>(OF_ONE_KEY));
+        Deque<Candidate> ofKey = waiting.computeIfAbsent(retained.key(), k -> new ArrayDeque<>(MAX_PER_KEY));
         Candidate last = ofKey.peekLast();
         if (last != null && last.retained.position().equals(retained.position())) {
             return last;
         }
         Candidate next = new Candidate(retained);
-        if (last != null && ofKey.size() == OF_ONE_KEY) {
+        if (last != null && ofKey.size() == MAX_PER_KEY) {
             ofKey.removeLast();
-            next.alsoFor(last);
+            next.merge(last);
         }
         ofKey.addLast(next);
         return next;
@@ -235,7 +235,7 @@ final class RetainedFeed {
         NeighborhoodId neighborhood = subscription.neighborhood();
         boolean few = !neighborhood.isEverywhere() && members.count(neighborhood) < table.entityCount();
         for (String entity : few ? members.of(neighborhood) : table.entities()) {
-            for (Retained retained : table.about(entity)) {
+            for (Retained retained : table.ofEntity(entity)) {
                 if (isFor(subscription, retained)) {
                     each.accept(retained);
                 }

@@ -20,7 +20,7 @@ final class RetainedLog {
 
     private final RetainedTable table;
     private final Runnable undecodable;
-    private final Set<RetainedKey> disordered = new LinkedHashSet<>();
+    private final Set<RetainedKey> outOfOrder = new LinkedHashSet<>();
 
     /** @param undecodable told of each record that cannot be read and is left out */
     RetainedLog(RetainedTable table, Runnable undecodable) {
@@ -33,9 +33,9 @@ final class RetainedLog {
         try {
             RetainedKey key = RetainedKey.parse(record.key());
             if (apply(key, record, feed) == Change.OLDER) {
-                disordered.add(key);
+                outOfOrder.add(key);
             } else {
-                disordered.remove(key);
+                outOfOrder.remove(key);
             }
         } catch (UndecodableException e) {
             undecodable.run();
@@ -54,7 +54,7 @@ final class RetainedLog {
         boolean isUnknown = position.equals(SourcePosition.UNKNOWN);
         if (record.value() == null && isUnknown) {
             table.forget(key);
-            return Change.TAKEN;
+            return Change.APPLIED;
         }
         if (record.value() == null) {
             feed.cleared(key, position);
@@ -65,7 +65,7 @@ final class RetainedLog {
         }
         Retained next = Retained.of(key, position, record.value(), record.timestamp());
         Change change = table.put(next);
-        if (change == Change.TAKEN) {
+        if (change == Change.APPLIED) {
             feed.changed(next);
         }
         return change;
@@ -75,14 +75,14 @@ final class RetainedLog {
      * Writes the newest record of a key again if an older one follows it in Kafka, which happens when two edges write
      * under one key. Otherwise an edge that starts later might find only the older one.
      */
-    void writeAgain(RetainedWriter writer) {
-        for (RetainedKey key : disordered) {
+    void rewrite(RetainedWriter writer) {
+        for (RetainedKey key : outOfOrder) {
             SourcePosition position = table.position(key);
             if (position != null) {
                 Retained last = table.get(key);
-                writer.writeAgain(key, position, last == null ? null : last.framed());
+                writer.rewrite(key, position, last == null ? null : last.framed());
             }
         }
-        disordered.clear();
+        outOfOrder.clear();
     }
 }

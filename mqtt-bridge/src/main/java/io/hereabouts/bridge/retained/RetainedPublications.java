@@ -45,7 +45,7 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
                 table);
         this.reader = RetainedReader.load(runtime, table, writer, generations);
         this.deliveries = new RetainedDeliveries(subscriptions.table(), table, queues, reader);
-        runtime.every(EdgeRuntime.SWEEP, () -> deliveries.measure(subscriptions.neighborhoods()));
+        runtime.every(EdgeRuntime.SWEEP, () -> deliveries.sweep(subscriptions.neighborhoods()));
         runtime.gauge("hereabouts.edge.retained", table::size);
         runtime.gauge("hereabouts.edge.retained.bytes", table::bytes);
     }

@@ -107,15 +107,15 @@ final class RetainedReader implements RetainedDeliveries.Requests {
         for (RetainedRequest next = requests.poll(); next != null; next = requests.poll()) {
             feed.subscribed(next, runtime.now());
         }
-        members.follow(wanted());
-        if (barrier == null && feed.hasFresh()) {
-            barrier = new Barrier(feed.lastFresh(), reader.endOffsets());
+        members.follow(request());
+        if (barrier == null && feed.hasPending()) {
+            barrier = new Barrier(feed.lastPending(), reader.endOffsets());
         }
         List<ConsumerRecord<byte[], byte[]>> records =
                 reader.poll(barrier != null || feed.isWaiting() ? WAITING : IDLE);
         idle = false;
         records.forEach(record -> apply(record, deliveries));
-        log.writeAgain(writer);
+        log.rewrite(writer);
         long now = runtime.now();
         if (barrier != null && reader.hasReached(barrier.ends())) {
             feed.serve(barrier.since(), now);
@@ -127,7 +127,7 @@ final class RetainedReader implements RetainedDeliveries.Requests {
             table.expire(now);
         }
         if (feed.isWaiting()) {
-            watermark.look(generations.get());
+            watermark.refresh(generations.get());
             deliver(
                     feed.due(
                             retained -> watermark.isReached(
@@ -138,17 +138,17 @@ final class RetainedReader implements RetainedDeliveries.Requests {
     }
 
     /** The neighborhoods whose members are needed. They do not change while subscriptions wait at the barrier. */
-    private Set<NeighborhoodId> wanted() {
+    private Set<NeighborhoodId> request() {
         if (barrier != null) {
             return members.neighborhoods();
         }
-        Set<NeighborhoodId> wanted = new HashSet<>();
+        Set<NeighborhoodId> request = new HashSet<>();
         if (!table.isEmpty()) {
-            wanted.addAll(followed);
-            wanted.addAll(feed.neighborhoods());
-            wanted.remove(NeighborhoodId.EVERYWHERE);
+            request.addAll(followed);
+            request.addAll(feed.neighborhoods());
+            request.remove(NeighborhoodId.EVERYWHERE);
         }
-        return wanted;
+        return request;
     }
 
     private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries) {
@@ -169,7 +169,7 @@ final class RetainedReader implements RetainedDeliveries.Requests {
     private void deliver(List<RetainedCandidate> due, RetainedDeliveries deliveries) {
         for (int i = 0; i < due.size(); i += BATCH) {
             List<RetainedCandidate> batch = due.subList(i, Math.min(due.size(), i + BATCH));
-            runtime.loop().execute(() -> deliveries.handOut(batch, runtime.now()));
+            runtime.loop().execute(() -> deliveries.deliver(batch, runtime.now()));
         }
     }
 }

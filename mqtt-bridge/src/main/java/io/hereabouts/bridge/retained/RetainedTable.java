@@ -23,7 +23,7 @@ final class RetainedTable {
     /** What a record meant for the table. */
     public enum Change {
         /** It is what is retained from now on. */
-        TAKEN,
+        APPLIED,
         /** It is there already. */
         SAME,
         /** There is a newer one, which should stand in Kafka, too. */
@@ -33,17 +33,17 @@ final class RetainedTable {
     /**
      * Memory for clears. They are remembered so that an older publication that comes after one is known to be older.
      */
-    private static final long CLEARS_BYTES = 16L << 20;
+    private static final long MAX_TOMBSTONE_BYTES = 16L << 20;
 
     private final long maxBytes;
     private final Map<RetainedKey, Retained> all = new ConcurrentHashMap<>();
     private final Map<String, List<RetainedKey>> byEntity = new HashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong reserved = new AtomicLong();
-    private final Map<RetainedKey, SourcePosition> clears = new LinkedHashMap<>();
-    private long clearsBytes;
+    private final Map<RetainedKey, SourcePosition> tombstones = new LinkedHashMap<>();
+    private long tombstoneBytes;
 
-    /** @param maxBytes of memory that {@link #hasRoom} allows */
+    /** @param maxBytes of memory that {@link #hasCapacity} allows */
     public RetainedTable(long maxBytes) {
         this.maxBytes = maxBytes;
     }
@@ -52,8 +52,8 @@ final class RetainedTable {
     public Change put(Retained next) {
         RetainedKey key = next.key();
         Change change = compare(key, next.position());
-        if (change == Change.TAKEN) {
-            forgetClear(key);
+        if (change == Change.APPLIED) {
+            removeTombstone(key);
             remove(key);
             all.put(key, next);
             byEntity.computeIfAbsent(key.entity(), e -> new ArrayList<>(1)).add(key);
@@ -65,9 +65,9 @@ final class RetainedTable {
     /** Takes note of a clear. */
     public Change clear(RetainedKey key, SourcePosition position) {
         Change change = compare(key, position);
-        if (change == Change.TAKEN) {
+        if (change == Change.APPLIED) {
             remove(key);
-            noteClear(key, position);
+            addTombstone(key, position);
         }
         return change;
     }
@@ -78,7 +78,7 @@ final class RetainedTable {
      */
     public void forget(RetainedKey key) {
         remove(key);
-        forgetClear(key);
+        removeTombstone(key);
     }
 
     /** Frees the memory of those that have expired. */
@@ -86,7 +86,7 @@ final class RetainedTable {
         for (Retained each : List.copyOf(all.values())) {
             if (each.expiresAt() <= now) {
                 remove(each.key());
-                noteClear(each.key(), each.position());
+                addTombstone(each.key(), each.position());
             }
         }
     }
@@ -94,19 +94,19 @@ final class RetainedTable {
     /** The position of what stands under a key, be it a publication or a clear; for the changing thread. */
     public @Nullable SourcePosition position(RetainedKey key) {
         Retained retained = all.get(key);
-        return retained == null ? clears.get(key) : retained.position();
+        return retained == null ? tombstones.get(key) : retained.position();
     }
 
     /** All about an entity; for the changing thread. */
-    public List<Retained> about(String entity) {
-        List<Retained> about = new ArrayList<>(1);
+    public List<Retained> ofEntity(String entity) {
+        List<Retained> ofEntity = new ArrayList<>(1);
         for (RetainedKey key : byEntity.getOrDefault(entity, List.of())) {
             Retained retained = all.get(key);
             if (retained != null) {
-                about.add(retained);
+                ofEntity.add(retained);
             }
         }
-        return about;
+        return ofEntity;
     }
 
     /** The entities that something is retained about; for the changing thread. */
@@ -140,48 +140,48 @@ final class RetainedTable {
     }
 
     /** Reserves memory for what is on its way to Kafka; a negative number frees it. For any thread. */
-    public void reserve(long more) {
-        reserved.addAndGet(more);
+    public void reserve(long delta) {
+        reserved.addAndGet(delta);
     }
 
     /** Whether there is memory to retain a record of this length under the key. For any thread. */
-    public boolean hasRoom(RetainedKey key, int framed) {
+    public boolean hasCapacity(RetainedKey key, int framed) {
         Retained before = all.get(key);
         long freed = before == null ? 0 : Retained.bytes(key, before.framed().length);
         return bytes.get() + reserved.get() - freed + Retained.bytes(key, framed) <= maxBytes;
     }
 
-    private void noteClear(RetainedKey key, SourcePosition position) {
-        if (clears.put(key, position) == null) {
-            clearsBytes += Retained.bytes(key, 0);
+    private void addTombstone(RetainedKey key, SourcePosition position) {
+        if (tombstones.put(key, position) == null) {
+            tombstoneBytes += Retained.bytes(key, 0);
         }
-        Iterator<RetainedKey> eldest = clears.keySet().iterator();
-        while (clearsBytes > CLEARS_BYTES && eldest.hasNext()) {
-            clearsBytes -= Retained.bytes(eldest.next(), 0);
+        Iterator<RetainedKey> eldest = tombstones.keySet().iterator();
+        while (tombstoneBytes > MAX_TOMBSTONE_BYTES && eldest.hasNext()) {
+            tombstoneBytes -= Retained.bytes(eldest.next(), 0);
             eldest.remove();
         }
     }
 
-    private void forgetClear(RetainedKey key) {
-        if (clears.remove(key) != null) {
-            clearsBytes -= Retained.bytes(key, 0);
+    private void removeTombstone(RetainedKey key) {
+        if (tombstones.remove(key) != null) {
+            tombstoneBytes -= Retained.bytes(key, 0);
         }
     }
 
     private Change compare(RetainedKey key, SourcePosition next) {
         SourcePosition before = position(key);
         int order = before == null ? -1 : before.compareTo(next);
-        return order < 0 ? Change.TAKEN : order == 0 ? Change.SAME : Change.OLDER;
+        return order < 0 ? Change.APPLIED : order == 0 ? Change.SAME : Change.OLDER;
     }
 
     private void remove(RetainedKey key) {
         Retained before = all.remove(key);
         if (before != null) {
             bytes.addAndGet(-Retained.bytes(key, before.framed().length));
-            List<RetainedKey> about = byEntity.get(key.entity());
-            if (about != null) {
-                about.remove(key);
-                if (about.isEmpty()) {
+            List<RetainedKey> ofEntity = byEntity.get(key.entity());
+            if (ofEntity != null) {
+                ofEntity.remove(key);
+                if (ofEntity.isEmpty()) {
                     byEntity.remove(key.entity());
                 }
             }

@@ -46,7 +46,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
 
     @Override
     public boolean canRetain(RetainedKey key, int framed) {
-        return table.hasRoom(key, framed);
+        return table.hasCapacity(key, framed);
     }
 
     /**
@@ -60,13 +60,13 @@ final class RetainedWriter implements Publishing.RetainedSink {
         long bytes = clears ? 0 : Retained.bytes(key, publication.length);
         table.reserve(bytes);
         return publications
-                .write(qos, entity, publication, (by, at, done) -> {
+                .write(qos, entity, publication, (sender, at, done) -> {
                     if (at.offset() < 0) {
                         done.completeExceptionally(
                                 new InvalidOffsetException("Kafka does not say where the publication is"));
                         return;
                     }
-                    by.send(record(key, at, clears ? null : publication), (offset, failure) -> {
+                    sender.send(record(key, at, clears ? null : publication), (offset, failure) -> {
                         if (failure == null) {
                             done.complete(null);
                         } else {
@@ -82,7 +82,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
      *
      * @param publication null if nothing is retained
      */
-    void writeAgain(RetainedKey key, SourcePosition at, byte @Nullable [] publication) {
+    void rewrite(RetainedKey key, SourcePosition at, byte @Nullable [] publication) {
         producer.send(record(key, at, publication), (offset, failure) -> {
             if (failure != null) {
                 LOG.warn(

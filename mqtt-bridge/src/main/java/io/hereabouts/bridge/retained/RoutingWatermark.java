@@ -57,7 +57,7 @@ final class RoutingWatermark implements AutoCloseable {
     }
 
     /** Looks how far routing has come; waits for Kafka's answer, some seconds at most. */
-    void look(Generations now) throws InterruptedException {
+    void refresh(Generations now) throws InterruptedException {
         generations = now;
         if (end >= 0 && !progress.hasRead(end)) {
             return;

@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CompactedTopicWriter {
 
-    private static final class Wanted {
+    private static final class Desired {
         byte @Nullable [] value;
         int partition;
         long version;
-        boolean underway;
+        boolean inFlight;
         List<Runnable> stored = new ArrayList<>(1);
     }
 
     private final EdgeProducer producer;
     private final String topic;
     private final Executor owner;
-    private final Map<ByteBuffer, Wanted> wanted = new HashMap<>();
+    private final Map<ByteBuffer, Desired> wanted = new HashMap<>();
 
     public CompactedTopicWriter(EdgeProducer producer, String topic, Executor owner) {
         this.producer = producer;
@@ -41,7 +41,7 @@ public final class CompactedTopicWriter {
      * @param stored run by the owner once Kafka has this value or a later one
      */
     public void put(int partition, byte[] key, byte @Nullable [] value, Runnable stored) {
-        Wanted entry = wanted.computeIfAbsent(ByteBuffer.wrap(key), k -> new Wanted());
+        Desired entry = wanted.computeIfAbsent(ByteBuffer.wrap(key), k -> new Desired());
         entry.value = value;
         entry.partition = partition;
         entry.version++;
@@ -56,31 +56,31 @@ public final class CompactedTopicWriter {
 
     /** Sends again what has failed. */
     public void retry() {
-        for (Map.Entry<ByteBuffer, Wanted> entry : List.copyOf(wanted.entrySet())) {
-            if (!entry.getValue().underway) {
+        for (Map.Entry<ByteBuffer, Desired> entry : List.copyOf(wanted.entrySet())) {
+            if (!entry.getValue().inFlight) {
                 send(entry.getKey().array(), entry.getValue());
             }
         }
     }
 
     /** How many keys have a value that Kafka has not taken yet. */
-    public int unstored() {
+    public int unacknowledged() {
         return wanted.size();
     }
 
-    private void send(byte[] key, Wanted entry) {
+    private void send(byte[] key, Desired entry) {
         long version = entry.version;
-        entry.underway = true;
+        entry.inFlight = true;
         producer.send(
                 new ProducerRecord<>(topic, entry.partition, key, entry.value),
                 (offset, failure) -> owner.execute(() -> finished(key, entry, version, failure == null)));
     }
 
-    private void finished(byte[] key, Wanted entry, long version, boolean success) {
+    private void finished(byte[] key, Desired entry, long version, boolean success) {
         if (entry.version != version || !entry.equals(wanted.get(ByteBuffer.wrap(key)))) {
             return;
         }
-        entry.underway = false;
+        entry.inFlight = false;
         if (success) {
             wanted.remove(ByteBuffer.wrap(key));
             List<Runnable> stored = entry.stored;

@@ -77,8 +77,8 @@ public final class EdgeMetrics {
     }
 
     /** A retained publication that the broker writes to a client. */
-    public void retainedHandedOut(int qos) {
-        count("hereabouts.edge.retained.handed.out", "qos", String.valueOf(qos));
+    public void retainedDelivered(int qos) {
+        count("hereabouts.edge.retained.delivered", "qos", String.valueOf(qos));
     }
 
     /**
@@ -86,8 +86,8 @@ public final class EdgeMetrics {
      *
      * @param direction out: this edge has brought it to Kafka; in: it came from there
      */
-    public void carried(String direction) {
-        count("hereabouts.edge.carried", "direction", direction);
+    public void bridged(String direction) {
+        count("hereabouts.edge.bridged", "direction", direction);
     }
 
     /** A message that goes no further. */
@@ -108,8 +108,8 @@ public final class EdgeMetrics {
     }
 
     /** A delivery that had come before. */
-    public void repeated() {
-        counter("hereabouts.edge.repeats", "", "", "", "").increment();
+    public void duplicate() {
+        counter("hereabouts.edge.duplicates", "", "", "", "").increment();
     }
 
     /** What came from Kafka and could not be read or dealt with, or is of a deposed router task. */
@@ -123,8 +123,8 @@ public final class EdgeMetrics {
     }
 
     /** A client's subscriptions differed between broker, edge and Kafka, and have been repaired. */
-    public void repaired(String kind) {
-        count("hereabouts.edge.repaired", "kind", kind);
+    public void reconciled(String kind) {
+        count("hereabouts.edge.reconciled", "kind", kind);
     }
 
     /** The security file has changed. */
@@ -147,8 +147,8 @@ public final class EdgeMetrics {
      *
      * @param to member: of this edge; edge: of whichever the router chooses
      */
-    public void handedOn(String to) {
-        count("hereabouts.edge.handed.on", "to", to);
+    public void rerouted(String to) {
+        count("hereabouts.edge.rerouted", "to", to);
     }
 
     /** A subscription that spatial publications do not reach. */

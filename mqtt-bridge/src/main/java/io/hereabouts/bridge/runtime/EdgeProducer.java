@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class EdgeProducer implements AutoCloseable {
 
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration NEVER_GIVES_UP = Duration.ofMillis(Integer.MAX_VALUE);
+    private static final Duration NO_TIMEOUT = Duration.ofMillis(Integer.MAX_VALUE);
     private static final long NEVER_IDLE_MILLIS = TimeUnit.DAYS.toMillis(3650);
 
     private final KafkaProducer<byte[], byte[]> producer;
@@ -70,7 +70,7 @@ public final class EdgeProducer implements AutoCloseable {
      * not count as Kafka's health, because a record that Kafka takes at last does not show that Kafka answers in time.
      */
     public static EdgeProducer openWithoutTimeout(KafkaConnection kafka, String clientId, List<String> topics) {
-        return open(kafka, clientId, NEVER_GIVES_UP, topics, new KafkaHealth());
+        return open(kafka, clientId, NO_TIMEOUT, topics, new KafkaHealth());
     }
 
     /** How many partitions the topic has; only for topics named at opening. */
@@ -121,7 +121,7 @@ public final class EdgeProducer implements AutoCloseable {
      * Waits until one more topic can be written to; false if Kafka does not say where it is. For a thread that can
      * wait.
      */
-    public boolean learn(String topic) throws InterruptedException {
+    public boolean fetchMetadata(String topic) throws InterruptedException {
         try {
             awaitMetadata(topic);
             return true;

@@ -42,7 +42,7 @@ public final class AccessControl implements AutoCloseable {
     private final SecuritySettings settings;
     private final SecurityFile reader;
     private final Consumer<Reload> counter;
-    private final AuthenticationExecutor checks = new AuthenticationExecutor();
+    private final AuthenticationExecutor executor = new AuthenticationExecutor();
     private final LoginRateLimiter failures = new LoginRateLimiter();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -65,8 +65,8 @@ public final class AccessControl implements AutoCloseable {
             SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<Reload> counter) {
         this.settings = settings;
         this.clock = clock;
-        Path folder = settings.file().toAbsolutePath().getParent();
-        this.reader = new SecurityFile(descriptors, new TokenFile(folder == null ? Path.of("/") : folder, clock));
+        Path directory = settings.file().toAbsolutePath().getParent();
+        this.reader = new SecurityFile(descriptors, new TokenFile(directory == null ? Path.of("/") : directory, clock));
         this.counter = counter;
         try {
             byte[] file = Files.readAllBytes(settings.file());
@@ -90,7 +90,8 @@ public final class AccessControl implements AutoCloseable {
             SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<Reload> counter) {
         AccessControl access = new AccessControl(settings, descriptors, clock, counter);
         long millis = settings.reload().toMillis();
-        var unused = access.timer.scheduleWithFixedDelay(access::look, millis, millis, TimeUnit.MILLISECONDS);
+        var unused =
+                access.timer.scheduleWithFixedDelay(access::reloadIfChanged, millis, millis, TimeUnit.MILLISECONDS);
         return access;
     }
 
@@ -101,7 +102,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** Whether too many wrong credentials have come from this address for more to be checked now. */
     public boolean isRateLimited(String address) {
-        return failures.tooMany(address, clock.millis());
+        return failures.isLimited(address, clock.millis());
     }
 
     /**
@@ -110,13 +111,13 @@ public final class AccessControl implements AutoCloseable {
      * @param address where they come from
      * @return false if too many are being checked; {@code told} is not called then
      */
-    public boolean check(Credentials shown, String address, Consumer<AuthenticationResult> told) {
-        return checks.submit(address, () -> {
+    public boolean check(Credentials credentials, String address, Consumer<AuthenticationResult> callback) {
+        return executor.submit(address, () -> {
             AuthenticationResult outcome;
             try {
-                outcome = Authentication.check(policy, shown);
+                outcome = Authentication.check(policy, credentials);
             } catch (RuntimeException e) {
-                LOG.error("checking the credentials of {} failed", Audit.quoted(shown.client()), e);
+                LOG.error("checking the credentials of {} failed", Audit.quoted(credentials.client()), e);
                 outcome = new AuthenticationResult.Denied(
                         "bug", ReasonCode.UNSPECIFIED_ERROR, "internal error", e.toString());
             }
@@ -124,13 +125,13 @@ public final class AccessControl implements AutoCloseable {
                     && denied.code() == ReasonCode.BAD_USER_NAME_OR_PASSWORD) {
                 failures.failed(address, clock.millis());
             }
-            told.accept(outcome);
+            callback.accept(outcome);
         });
     }
 
     /** The present rights of a client that was admitted earlier; empty if it would not be admitted any more. */
-    public Optional<Acl> again(Admission admission) {
-        return Authentication.again(policy, admission);
+    public Optional<Acl> reauthorize(Admission admission) {
+        return Authentication.authorize(policy, admission);
     }
 
     /** Whether a client id belongs to its user as long as the session lasts. */
@@ -139,13 +140,13 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /** The neighborhoods whose entities the file lets somebody publish about. */
-    public Set<NeighborhoodDescriptor> spokenFor() {
+    public Set<NeighborhoodDescriptor> authorizedNeighborhoods() {
         return policy.neighborhoods();
     }
 
     /** Whether publishing depends on the categories of entities. */
-    public boolean asksForCategories() {
-        return policy.asksForCategories();
+    public boolean usesCategories() {
+        return policy.usesCategories();
     }
 
     /** Adds a listener, which is called after a changed file has come into force. */
@@ -174,7 +175,7 @@ public final class AccessControl implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    private void reloadIfChanged() {
         try {
             byte[] file = Files.readAllBytes(settings.file());
             // a file that has changed may name other keys, and those that it named may be gone
@@ -191,16 +192,16 @@ public final class AccessControl implements AutoCloseable {
             counter.accept(Reload.APPLIED);
             listeners.forEach(Runnable::run);
         } catch (IOException e) {
-            unused("cannot be read: " + e.getMessage());
+            refuseReload("cannot be read: " + e.getMessage());
         } catch (BadSecurityFileException e) {
-            unused(String.valueOf(e.getMessage()));
+            refuseReload(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error("security.file {} could not be dealt with", settings.file(), e);
             counter.accept(Reload.REFUSED);
         }
     }
 
-    private void unused(String why) {
+    private void refuseReload(String why) {
         if (!why.equals(lastProblem)) {
             lastProblem = why;
             LOG.error("security.file {} is not used, what it said before holds: {}", settings.file(), why);
@@ -217,6 +218,6 @@ public final class AccessControl implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
-        checks.close();
+        executor.close();
     }
 }

@@ -51,10 +51,10 @@ public final class Acl {
      * @param topic a valid topic name, as subscribers will see it
      * @param entity that the publication is about
      */
-    public boolean mayPublish(String topic, Optional<EntityId> entity, EntityLookup places) {
-        for (Publish right : publishing) {
-            if (right.topics().stream().anyMatch(filter -> filter.matches(topic))
-                    && right.about().covers(entity, places)) {
+    public boolean mayPublish(String topic, Optional<EntityId> entity, EntityLookup lookup) {
+        for (Publish grant : publishing) {
+            if (grant.topics().stream().anyMatch(filter -> filter.matches(topic))
+                    && grant.about().covers(entity, lookup)) {
                 return true;
             }
         }
@@ -68,9 +68,9 @@ public final class Acl {
      * @param neighborhood empty for a plain subscription
      */
     public boolean maySubscribe(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood) {
-        for (Subscribe right : subscribing) {
-            if (right.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter))
-                    && right.within().covers(neighborhood)) {
+        for (Subscribe grant : subscribing) {
+            if (grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter))
+                    && grant.within().covers(neighborhood)) {
                 return true;
             }
         }
@@ -104,9 +104,7 @@ public final class Acl {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Acl rights
-                && publishing.equals(rights.publishing)
-                && subscribing.equals(rights.subscribing);
+        return other instanceof Acl that && publishing.equals(that.publishing) && subscribing.equals(that.subscribing);
     }
 
     @Override

@@ -10,10 +10,10 @@ import java.util.Set;
  * @param roles those from its token; the roles of clients without a token are in the security file
  * @param expires when its token expires and it is disconnected
  */
-public record Admission(Identity who, Proof proof, Set<String> roles, Optional<Instant> expires) {
+public record Admission(Identity identity, Proof proof, Set<String> roles, Optional<Instant> expires) {
 
     /** What the client has shown. */
-    sealed interface Proof permits ByPassword, ByCertificate, ByToken, ByNothing {}
+    sealed interface Proof permits ByPassword, ByCertificate, ByToken, Anonymous {}
 
     record ByPassword(PasswordHash hash) implements Proof {}
 
@@ -21,7 +21,7 @@ public record Admission(Identity who, Proof proof, Set<String> roles, Optional<I
 
     record ByToken(String issuer) implements Proof {}
 
-    record ByNothing() implements Proof {}
+    record Anonymous() implements Proof {}
 
     public Admission {
         roles = Set.copyOf(roles);
@@ -29,6 +29,6 @@ public record Admission(Identity who, Proof proof, Set<String> roles, Optional<I
 
     /** The user name that the credentials prove; empty for an anonymous client. */
     public Optional<String> user() {
-        return who.user();
+        return identity.user();
     }
 }

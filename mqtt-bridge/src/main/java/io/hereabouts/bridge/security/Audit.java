@@ -5,7 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs a line for each denial to {@code hereabouts.audit}. There are at most {@value #A_SECOND} lines a second, so that
+ * Logs a line for each denial to {@code hereabouts.audit}. There are at most {@value #MAX_PER_SECOND} lines a second, so that
  * nobody can fill the disk by flooding the edge; how many were left out is logged. Text that clients choose is quoted,
  * shortened and free of line ends. Thread-safe.
  */
@@ -15,13 +15,13 @@ public final class Audit {
     public static final String LOGGER = "hereabouts.audit";
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
-    private static final int A_SECOND = 50;
+    private static final int MAX_PER_SECOND = 50;
     private static final int MAX_CHARACTERS = 120;
 
     private final InstantSource clock;
     private long second;
     private int lines;
-    private long leftOut;
+    private long suppressed;
 
     public Audit(InstantSource clock) {
         this.clock = clock;
@@ -35,12 +35,12 @@ public final class Audit {
      * @param detail what exactly, as far as it helps an operator
      */
     public void denied(String packet, String client, String user, String address, String reason, String detail) {
-        long left = mayWrite();
-        if (left < 0) {
+        long omitted = mayWrite();
+        if (omitted < 0) {
             return;
         }
-        if (left > 0) {
-            LOG.warn("{} denials were left out", left);
+        if (omitted > 0) {
+            LOG.warn("{} denials were left out", omitted);
         }
         LOG.warn(
                 "denied {} reason={} client={} user={} address={} detail={}",
@@ -59,13 +59,13 @@ public final class Audit {
             second = now;
             lines = 0;
         }
-        if (lines >= A_SECOND) {
-            leftOut++;
+        if (lines >= MAX_PER_SECOND) {
+            suppressed++;
             return -1;
         }
         lines++;
-        long before = leftOut;
-        leftOut = 0;
+        long before = suppressed;
+        suppressed = 0;
         return before;
     }
 

@@ -18,49 +18,50 @@ final class Authentication {
     private Authentication() {}
 
     /** Checks credentials. This is slow on purpose: call it on a thread that holds up nobody else. */
-    static AuthenticationResult check(Policy policy, Credentials shown) {
-        if (shown.certificate().isPresent()) {
-            return byCertificate(policy, shown, shown.certificate().get());
+    static AuthenticationResult check(Policy policy, Credentials credentials) {
+        if (credentials.certificate().isPresent()) {
+            return byCertificate(policy, credentials, credentials.certificate().get());
         }
-        if (shown.password().isEmpty()) {
-            return shown.user().isEmpty()
-                    ? admitted(policy, new Identity(shown.client(), Optional.empty()), new Admission.ByNothing())
-                    : wrong("no password");
+        if (credentials.password().isEmpty()) {
+            return credentials.user().isEmpty()
+                    ? admitted(policy, new Identity(credentials.client(), Optional.empty()), new Admission.Anonymous())
+                    : badCredentials("no password");
         }
-        byte[] password = shown.password().get();
+        byte[] password = credentials.password().get();
         String text = new String(password, StandardCharsets.UTF_8);
         return policy.tokens().isPresent() && TokenRules.isToken(text)
-                ? byToken(policy, policy.tokens().get(), shown, text)
-                : byPassword(policy, shown, password);
+                ? byToken(policy, policy.tokens().get(), credentials, text)
+                : byPassword(policy, credentials, password);
     }
 
     /** The rights that this policy gives a client that was admitted earlier; empty if it would not admit the client. */
-    static Optional<Acl> again(Policy policy, Admission admission) {
-        return roles(policy, admission).filter(policy::hasAny).map(roles -> policy.rights(admission.who(), roles));
+    static Optional<Acl> authorize(Policy policy, Admission admission) {
+        return roles(policy, admission).filter(policy::hasAny).map(roles -> policy.acl(admission.identity(), roles));
     }
 
-    private static AuthenticationResult byCertificate(Policy policy, Credentials shown, String name) {
-        if (shown.user().isPresent() && !shown.user().get().equals(name)) {
-            return wrong("the certificate is of '" + name + "'");
+    private static AuthenticationResult byCertificate(Policy policy, Credentials credentials, String name) {
+        if (credentials.user().isPresent() && !credentials.user().get().equals(name)) {
+            return badCredentials("the certificate is of '" + name + "'");
         }
-        return admitted(policy, new Identity(shown.client(), Optional.of(name)), new Admission.ByCertificate());
+        return admitted(policy, new Identity(credentials.client(), Optional.of(name)), new Admission.ByCertificate());
     }
 
-    private static AuthenticationResult byToken(Policy policy, TokenRules rules, Credentials shown, String token) {
+    private static AuthenticationResult byToken(
+            Policy policy, TokenRules rules, Credentials credentials, String token) {
         try {
             TokenRules.Claims claims = rules.read(token);
-            if (shown.user().isPresent() && !shown.user().get().equals(claims.user())) {
-                return wrong("the token is of '" + claims.user() + "'");
+            if (credentials.user().isPresent() && !credentials.user().get().equals(claims.user())) {
+                return badCredentials("the token is of '" + claims.user() + "'");
             }
             return admitted(
                     policy,
                     new Admission(
-                            new Identity(shown.client(), Optional.of(claims.user())),
+                            new Identity(credentials.client(), Optional.of(claims.user())),
                             new Admission.ByToken(rules.issuer()),
                             claims.roles(),
                             Optional.of(claims.expires())));
         } catch (TokenRules.RefusedTokenException e) {
-            return wrong("token: " + e.getMessage());
+            return badCredentials("token: " + e.getMessage());
         } catch (TokenRules.KeysUnavailableException e) {
             return new Denied(
                     "keys_unavailable",
@@ -70,28 +71,30 @@ final class Authentication {
         }
     }
 
-    private static AuthenticationResult byPassword(Policy policy, Credentials shown, byte[] password) {
-        String name = shown.user().orElse("");
+    private static AuthenticationResult byPassword(Policy policy, Credentials credentials, byte[] password) {
+        String name = credentials.user().orElse("");
         User user = policy.users().get(name);
         Optional<PasswordHash> hash = user == null ? Optional.empty() : user.password();
         Optional<PasswordHash> checked = hash.or(() -> policy.users().values().stream()
                 .flatMap(other -> other.password().stream())
                 .findFirst());
-        boolean fits = checked.map(h -> h.matches(password)).orElse(false);
-        if (hash.isEmpty() || !fits) {
-            return wrong(user == null ? "no such user" : hash.isEmpty() ? "has no password" : "wrong password");
+        boolean matches = checked.map(h -> h.matches(password)).orElse(false);
+        if (hash.isEmpty() || !matches) {
+            return badCredentials(
+                    user == null ? "no such user" : hash.isEmpty() ? "has no password" : "wrong password");
         }
-        return admitted(policy, new Identity(shown.client(), Optional.of(name)), new Admission.ByPassword(hash.get()));
+        return admitted(
+                policy, new Identity(credentials.client(), Optional.of(name)), new Admission.ByPassword(hash.get()));
     }
 
-    private static AuthenticationResult admitted(Policy policy, Identity who, Admission.Proof proof) {
-        return admitted(policy, new Admission(who, proof, Set.of(), Optional.empty()));
+    private static AuthenticationResult admitted(Policy policy, Identity identity, Admission.Proof proof) {
+        return admitted(policy, new Admission(identity, proof, Set.of(), Optional.empty()));
     }
 
     private static AuthenticationResult admitted(Policy policy, Admission admission) {
-        Optional<Acl> rights = again(policy, admission);
-        if (rights.isPresent()) {
-            return new Admitted(admission, rights.get());
+        Optional<Acl> acl = authorize(policy, admission);
+        if (acl.isPresent()) {
+            return new Admitted(admission, acl.get());
         }
         return new Denied(
                 "no_role",
@@ -101,9 +104,9 @@ final class Authentication {
     }
 
     private static Optional<Set<String>> roles(Policy policy, Admission admission) {
-        User user = admission.who().user().map(policy.users()::get).orElse(null);
+        User user = admission.identity().user().map(policy.users()::get).orElse(null);
         Admission.Proof proof = admission.proof();
-        if (proof instanceof Admission.ByNothing) {
+        if (proof instanceof Admission.Anonymous) {
             return policy.anonymousRoles();
         }
         if (proof instanceof Admission.ByCertificate) {
@@ -115,13 +118,13 @@ final class Authentication {
                     .map(rules -> rules.roles(admission.roles()));
         }
         return user != null
-                        && proof instanceof Admission.ByPassword shown
-                        && user.password().equals(Optional.of(shown.hash()))
+                        && proof instanceof Admission.ByPassword byPassword
+                        && user.password().equals(Optional.of(byPassword.hash()))
                 ? Optional.of(user.roles())
                 : Optional.empty();
     }
 
-    private static Denied wrong(String detail) {
+    private static Denied badCredentials(String detail) {
         return new Denied(
                 "bad_credentials",
                 ReasonCode.BAD_USER_NAME_OR_PASSWORD,

@@ -17,11 +17,11 @@ import java.util.concurrent.TimeUnit;
 final class AuthenticationExecutor implements AutoCloseable {
 
     /** Checks of one address that may run or wait at a time. */
-    static final int FROM_ONE_ADDRESS = 32;
+    static final int MAX_PER_ADDRESS = 32;
 
-    private static final int QUEUE = 512;
+    private static final int QUEUE_CAPACITY = 512;
 
-    private final Map<String, Integer> underWay = new HashMap<>();
+    private final Map<String, Integer> inFlight = new HashMap<>();
     private final ThreadPoolExecutor threads;
 
     AuthenticationExecutor() {
@@ -38,7 +38,7 @@ final class AuthenticationExecutor implements AutoCloseable {
      * in.
      */
     private static BlockingQueue<Runnable> newestFirst() {
-        return new LinkedBlockingDeque<>(QUEUE) {
+        return new LinkedBlockingDeque<>(QUEUE_CAPACITY) {
             @Override
             public boolean offer(Runnable check) {
                 return offerFirst(check);
@@ -67,19 +67,19 @@ final class AuthenticationExecutor implements AutoCloseable {
     }
 
     private boolean enter(String address) {
-        synchronized (underWay) {
-            int now = underWay.getOrDefault(address, 0);
-            if (now >= FROM_ONE_ADDRESS) {
+        synchronized (inFlight) {
+            int now = inFlight.getOrDefault(address, 0);
+            if (now >= MAX_PER_ADDRESS) {
                 return false;
             }
-            underWay.put(address, now + 1);
+            inFlight.put(address, now + 1);
             return true;
         }
     }
 
     private void leave(String address) {
-        synchronized (underWay) {
-            underWay.computeIfPresent(address, (a, now) -> now == 1 ? null : now - 1);
+        synchronized (inFlight) {
+            inFlight.computeIfPresent(address, (a, now) -> now == 1 ? null : now - 1);
         }
     }
 

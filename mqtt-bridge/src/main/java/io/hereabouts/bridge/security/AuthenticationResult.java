@@ -6,7 +6,7 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 public sealed interface AuthenticationResult permits AuthenticationResult.Admitted, AuthenticationResult.Denied {
 
     /** It may go on, with these rights. */
-    record Admitted(Admission admission, Acl rights) implements AuthenticationResult {}
+    record Admitted(Admission admission, Acl acl) implements AuthenticationResult {}
 
     /**
      * It may not.

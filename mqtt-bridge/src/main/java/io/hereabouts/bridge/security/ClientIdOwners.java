@@ -17,7 +17,7 @@ public final class ClientIdOwners {
      * @param connection its last connection
      * @param connected whether that one is open
      */
-    public record Owner(Optional<String> user, Acl rights, long connection, boolean connected) {}
+    public record Owner(Optional<String> user, Acl acl, long connection, boolean connected) {}
 
     private final Map<String, Owner> owners = new ConcurrentHashMap<>();
 
@@ -42,7 +42,7 @@ public final class ClientIdOwners {
                 client,
                 (id, owner) -> owner.connection() != connection
                         ? owner
-                        : sessionEnds ? null : new Owner(owner.user(), owner.rights(), connection, false));
+                        : sessionEnds ? null : new Owner(owner.user(), owner.acl(), connection, false));
     }
 
     /** There is no session with this client id any more. */

@@ -8,8 +8,8 @@ final class Coverage {
     private Coverage() {}
 
     /** True if {@code granted} surely matches whatever {@code asked} matches. */
-    static boolean covers(TopicFilter granted, TopicFilter asked) {
-        String[] want = asked.value().split("/", -1);
+    static boolean covers(TopicFilter granted, TopicFilter requested) {
+        String[] want = requested.value().split("/", -1);
         String[] have = granted.value().split("/", -1);
         if (want[0].startsWith("$") && (have[0].equals("#") || have[0].equals("+"))) {
             return false;

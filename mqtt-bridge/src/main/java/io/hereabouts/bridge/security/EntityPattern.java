@@ -7,25 +7,25 @@ import io.hereabouts.model.text.Template;
  * Ids of entities: one, or all that begin alike. Immutable.
  *
  * @param text the id, or its beginning
- * @param beginning whether more may follow
+ * @param prefix whether more may follow
  */
-record EntityPattern(String text, boolean beginning) {
+record EntityPattern(String text, boolean prefix) {
 
-    boolean fits(EntityId entity) {
-        return beginning ? entity.value().startsWith(text) : entity.value().equals(text);
+    boolean matches(EntityId entity) {
+        return prefix ? entity.value().startsWith(text) : entity.value().equals(text);
     }
 
     /**
      * A pattern as it is written: an id, or the beginning of one and {@code *}. The value of a variable is never a
      * wildcard.
      */
-    record Form(Template template, boolean beginning) {
+    record Form(Template template, boolean prefix) {
 
         /** @throws IllegalArgumentException saying what is wrong */
         static Form parse(String written) {
-            boolean beginning = written.endsWith("*");
-            String text = beginning ? written.substring(0, written.length() - 1) : written;
-            if (beginning && text.endsWith("}")) {
+            boolean prefix = written.endsWith("*");
+            String text = prefix ? written.substring(0, written.length() - 1) : written;
+            if (prefix && text.endsWith("}")) {
                 throw new IllegalArgumentException(
                         "has '*' after a variable, which goes for everybody whose name begins with this one; put '/'"
                                 + " between them");
@@ -33,7 +33,7 @@ record EntityPattern(String text, boolean beginning) {
             if (written.isEmpty()) {
                 throw new IllegalArgumentException("is empty, expected an id or a beginning and '*'");
             }
-            return new Form(GrantVariables.parse(text), beginning);
+            return new Form(GrantVariables.parse(text), prefix);
         }
     }
 }

@@ -4,26 +4,26 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Counts wrong credentials by address. An address may have {@value #BURST} at once, and {@value #A_SECOND} more every
- * second. Remembers the last {@value #ADDRESSES} addresses. Time is an argument in milliseconds. Thread-safe.
+ * Counts wrong credentials by address. An address may have {@value #BURST} at once, and {@value #REFILL_PER_SECOND} more every
+ * second. Remembers the last {@value #MAX_ADDRESSES} addresses. Time is an argument in milliseconds. Thread-safe.
  */
 final class LoginRateLimiter {
 
     static final int BURST = 50;
-    static final int A_SECOND = 5;
-    static final int ADDRESSES = 10_000;
+    static final int REFILL_PER_SECOND = 5;
+    static final int MAX_ADDRESSES = 10_000;
 
     private record Bucket(double used, long at) {}
 
     private final Map<String, Bucket> buckets = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Bucket> eldest) {
-            return size() > ADDRESSES;
+            return size() > MAX_ADDRESSES;
         }
     };
 
     /** Whether an address has used up its failures. */
-    public synchronized boolean tooMany(String address, long now) {
+    public synchronized boolean isLimited(String address, long now) {
         return used(address, now) > BURST - 1;
     }
 
@@ -34,6 +34,6 @@ final class LoginRateLimiter {
 
     private double used(String address, long now) {
         Bucket bucket = buckets.get(address);
-        return bucket == null ? 0 : Math.max(0, bucket.used() - (now - bucket.at()) / 1_000.0 * A_SECOND);
+        return bucket == null ? 0 : Math.max(0, bucket.used() - (now - bucket.at()) / 1_000.0 * REFILL_PER_SECOND);
     }
 }

@@ -39,13 +39,13 @@ record Policy(
     }
 
     /** What a client with these roles may do; roles that do not exist grant nothing. */
-    Acl rights(Identity who, Set<String> names) {
+    Acl acl(Identity identity, Set<String> names) {
         List<Acl.Publish> publishing = new ArrayList<>();
         List<Acl.Subscribe> subscribing = new ArrayList<>();
         names.stream().sorted().map(roles::get).forEach(role -> {
             if (role != null) {
-                publishing.addAll(role.publishing(who));
-                subscribing.addAll(role.subscribing(who));
+                publishing.addAll(role.publishing(identity));
+                subscribing.addAll(role.subscribing(identity));
             }
         });
         return new Acl(publishing, subscribing);
@@ -56,7 +56,7 @@ record Policy(
     }
 
     /** Whether publishing depends on the categories of entities. */
-    boolean asksForCategories() {
+    boolean usesCategories() {
         return roles.values().stream()
                 .flatMap(role -> role.publish().stream())
                 .map(Role.PublishGrant::categories)

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 sealed interface PublishScope permits PublishScope.Nothing, PublishScope.Anything, PublishScope.Entities {
 
     /** Whether a publication about this entity, or about none, is covered. */
-    boolean covers(Optional<EntityId> entity, EntityLookup places);
+    boolean covers(Optional<EntityId> entity, EntityLookup lookup);
 
     /** A text that is different for everything that covers something else, see {@link Canonical}. */
     String canonical();
@@ -19,7 +19,7 @@ sealed interface PublishScope permits PublishScope.Nothing, PublishScope.Anythin
     /** Publications without an entity. */
     record Nothing() implements PublishScope {
         @Override
-        public boolean covers(Optional<EntityId> entity, EntityLookup places) {
+        public boolean covers(Optional<EntityId> entity, EntityLookup lookup) {
             return entity.isEmpty();
         }
 
@@ -32,7 +32,7 @@ sealed interface PublishScope permits PublishScope.Nothing, PublishScope.Anythin
     /** All publications, with or without an entity. */
     record Anything() implements PublishScope {
         @Override
-        public boolean covers(Optional<EntityId> entity, EntityLookup places) {
+        public boolean covers(Optional<EntityId> entity, EntityLookup lookup) {
             return true;
         }
 
@@ -56,14 +56,14 @@ sealed interface PublishScope permits PublishScope.Nothing, PublishScope.Anythin
         }
 
         @Override
-        public boolean covers(Optional<EntityId> about, EntityLookup places) {
+        public boolean covers(Optional<EntityId> about, EntityLookup lookup) {
             if (about.isEmpty()) {
                 return false;
             }
             EntityId entity = about.get();
-            return (ids.isEmpty() || ids.stream().anyMatch(id -> id.fits(entity)))
-                    && (categories.isEmpty() || isOfACategory(places.categories(entity)))
-                    && (neighborhoods.isEmpty() || neighborhoods.stream().anyMatch(n -> places.contains(n, entity)));
+            return (ids.isEmpty() || ids.stream().anyMatch(id -> id.matches(entity)))
+                    && (categories.isEmpty() || isOfACategory(lookup.categories(entity)))
+                    && (neighborhoods.isEmpty() || neighborhoods.stream().anyMatch(n -> lookup.contains(n, entity)));
         }
 
         @Override
@@ -72,7 +72,7 @@ sealed interface PublishScope permits PublishScope.Nothing, PublishScope.Anythin
                     "entities",
                     Stream.of(
                             Canonical.text(
-                                    "ids", ids.stream().map(id -> (id.beginning() ? "begins " : "is ") + id.text())),
+                                    "ids", ids.stream().map(id -> (id.prefix() ? "begins " : "is ") + id.text())),
                             Canonical.text("categories", categories.stream().map(Category::toString)),
                             Canonical.text(
                                     "neighborhoods", neighborhoods.stream().map(NeighborhoodId::value))));

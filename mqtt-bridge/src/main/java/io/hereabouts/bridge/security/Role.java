@@ -23,14 +23,14 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe) {
             List<Category> categories,
             List<NeighborhoodDescriptor> neighborhoods) {
 
-        private Optional<Acl.Publish> of(Identity who) {
-            List<TopicFilter> filters = filters(topics, who);
+        private Optional<Acl.Publish> of(Identity identity) {
+            List<TopicFilter> filters = filters(topics, identity);
             if (anything || (ids.isEmpty() && categories.isEmpty() && neighborhoods.isEmpty())) {
                 return some(filters, anything ? new PublishScope.Anything() : new PublishScope.Nothing());
             }
             List<EntityPattern> patterns = new ArrayList<>();
-            ids.forEach(form -> GrantVariables.fill(form.template(), who)
-                    .ifPresent(text -> patterns.add(new EntityPattern(text, form.beginning()))));
+            ids.forEach(form -> GrantVariables.fill(form.template(), identity)
+                    .ifPresent(text -> patterns.add(new EntityPattern(text, form.prefix()))));
             // an empty list would set no condition: the grant is void if none of its ids is left
             return !ids.isEmpty() && patterns.isEmpty()
                     ? Optional.empty()
@@ -53,8 +53,8 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe) {
     record SubscribeGrant(
             List<Template> topics, boolean everywhere, List<NeighborhoodId> neighborhoods, List<Category> categories) {
 
-        private Optional<Acl.Subscribe> of(Identity who) {
-            List<TopicFilter> filters = filters(topics, who);
+        private Optional<Acl.Subscribe> of(Identity identity) {
+            List<TopicFilter> filters = filters(topics, identity);
             return filters.isEmpty()
                     ? Optional.empty()
                     : Optional.of(new Acl.Subscribe(
@@ -70,18 +70,18 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe) {
         subscribe = List.copyOf(subscribe);
     }
 
-    List<Acl.Publish> publishing(Identity who) {
-        return publish.stream().flatMap(grant -> grant.of(who).stream()).toList();
+    List<Acl.Publish> publishing(Identity identity) {
+        return publish.stream().flatMap(grant -> grant.of(identity).stream()).toList();
     }
 
-    List<Acl.Subscribe> subscribing(Identity who) {
-        return subscribe.stream().flatMap(grant -> grant.of(who).stream()).toList();
+    List<Acl.Subscribe> subscribing(Identity identity) {
+        return subscribe.stream().flatMap(grant -> grant.of(identity).stream()).toList();
     }
 
-    private static List<TopicFilter> filters(List<Template> templates, Identity who) {
+    private static List<TopicFilter> filters(List<Template> templates, Identity identity) {
         List<TopicFilter> filters = new ArrayList<>();
         for (Template template : templates) {
-            GrantVariables.fill(template, who).ifPresent(text -> {
+            GrantVariables.fill(template, identity).ifPresent(text -> {
                 try {
                     filters.add(TopicFilter.parse(text));
                 } catch (IllegalArgumentException e) {

@@ -40,10 +40,10 @@ public final class Security {
                         new DescriptorParser(config.mqtt().descriptors()),
                         runtime.clock(),
                         reload -> runtime.metrics().securityReload(reload.name().toLowerCase(Locale.ROOT)))));
-        entities.load(() -> access.map(AccessControl::asksForCategories).orElse(false));
+        entities.load(() -> access.map(AccessControl::usesCategories).orElse(false));
         access.ifPresent(file -> runtime.afterStart(() -> {
             Runnable follow = () -> {
-                Set<NeighborhoodDescriptor> neighborhoods = file.spokenFor();
+                Set<NeighborhoodDescriptor> neighborhoods = file.authorizedNeighborhoods();
                 runtime.loop().execute(() -> subscriptions.hold(neighborhoods, runtime.now()));
                 entities.follow(
                         neighborhoods.stream().map(NeighborhoodDescriptor::id).collect(Collectors.toSet()));

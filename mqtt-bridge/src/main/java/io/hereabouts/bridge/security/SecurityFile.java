@@ -123,29 +123,29 @@ final class SecurityFile {
             Optional<Yaml> about = anything ? Optional.empty() : grant.mapping("about");
             List<EntityPattern.Form> ids = new ArrayList<>();
             List<Category> categories = new ArrayList<>();
-            List<NeighborhoodDescriptor> places = new ArrayList<>();
+            List<NeighborhoodDescriptor> neighborhoodsOf = new ArrayList<>();
             about.ifPresent(a -> {
                 ids.addAll(all(a, "entities", EntityPattern.Form::parse));
                 categories.addAll(all(a, "categories", Category::of));
-                places.addAll(places(a, named));
-                if (ids.isEmpty() && categories.isEmpty() && places.isEmpty()) {
+                neighborhoodsOf.addAll(neighborhoodsOf(a, named));
+                if (ids.isEmpty() && categories.isEmpty() && neighborhoodsOf.isEmpty()) {
                     a.problem("", "expected entities, categories or neighborhoods, or the word 'anything'");
                 }
                 a.done();
             });
 
-            publish.add(new Role.PublishGrant(topics(grant), anything, ids, categories, places));
+            publish.add(new Role.PublishGrant(topics(grant), anything, ids, categories, neighborhoodsOf));
             grant.done();
         }
         List<Role.SubscribeGrant> subscribe = new ArrayList<>();
         for (Yaml grant : written.list("subscribe")) {
             Optional<Yaml> within = grant.mapping("within");
-            List<NeighborhoodDescriptor> places = new ArrayList<>();
+            List<NeighborhoodDescriptor> neighborhoodsOf = new ArrayList<>();
             List<Category> categories = new ArrayList<>();
             within.ifPresent(w -> {
-                places.addAll(places(w, named));
+                neighborhoodsOf.addAll(neighborhoodsOf(w, named));
                 categories.addAll(all(w, "categories", Category::of));
-                if (places.isEmpty() && categories.isEmpty()) {
+                if (neighborhoodsOf.isEmpty() && categories.isEmpty()) {
                     w.problem("", "expected neighborhoods or categories");
                 }
                 w.done();
@@ -153,7 +153,7 @@ final class SecurityFile {
             subscribe.add(new Role.SubscribeGrant(
                     topics(grant),
                     !grant.has("within"),
-                    places.stream().map(NeighborhoodDescriptor::id).toList(),
+                    neighborhoodsOf.stream().map(NeighborhoodDescriptor::id).toList(),
                     categories));
             grant.done();
         }
@@ -179,7 +179,7 @@ final class SecurityFile {
         });
     }
 
-    private static List<NeighborhoodDescriptor> places(Yaml at, Map<String, NeighborhoodDescriptor> named) {
+    private static List<NeighborhoodDescriptor> neighborhoodsOf(Yaml at, Map<String, NeighborhoodDescriptor> named) {
         return all(at, "neighborhoods", name -> {
             NeighborhoodDescriptor found = named.get(name);
             if (found == null) {

@@ -9,14 +9,14 @@ import java.util.Optional;
 /**
  * What becomes of a session of an earlier run of the edge when an admitted client connects with its client id.
  *
- * <p>The session itself is marked with its user and rights, by a topic filter {@link HiddenTopics#rights} with
+ * <p>The session itself is marked with its user and rights, by a topic filter {@link HiddenTopics#aclDigest} with
  * {@link Acl#digest}. The broker stores the mark before the CONNACK, so before anything that the client subscribes,
  * and removes it when the session ends. So even after a kill no session on disk has the mark of another user or of
  * other rights, and a session whose mark was not stored in time ends. The claim in Kafka would not do as a mark:
  * nothing waits for Kafka, so it may still be about the session before.
  */
 public enum StoredSession {
-    GOES_ON,
+    RESUMES,
     ENDS,
     REFUSED;
 
@@ -32,12 +32,13 @@ public enum StoredSession {
             Collection<String> filters,
             Optional<String> claimedBy,
             Optional<String> user,
-            Acl rights,
+            Acl acl,
             boolean sameUserOnly) {
-        List<String> named = filters.stream().filter(HiddenTopics::isRights).toList();
-        if (named.equals(List.of(HiddenTopics.rights(rights.digest(user))))
-                && filters.stream().allMatch(filter -> isGranted(filter, rights))) {
-            return GOES_ON;
+        List<String> digests =
+                filters.stream().filter(HiddenTopics::isAclDigest).toList();
+        if (digests.equals(List.of(HiddenTopics.aclDigest(acl.digest(user))))
+                && filters.stream().allMatch(filter -> isGranted(filter, acl))) {
+            return RESUMES;
         }
         boolean others =
                 claimedBy.filter(owner -> !owner.equals(user.orElse(""))).isPresent();
@@ -49,8 +50,8 @@ public enum StoredSession {
      * meantime. Hidden topic filters need no check: the edge has a row for each, which it wrote when the subscription
      * was granted.
      */
-    private static boolean isGranted(String filter, Acl rights) {
+    private static boolean isGranted(String filter, Acl acl) {
         return filter.startsWith(HiddenTopics.ROOT)
-                || rights.maySubscribe(SubscribedFilter.parse(filter).topicFilter(), Optional.empty());
+                || acl.maySubscribe(SubscribedFilter.parse(filter).topicFilter(), Optional.empty());
     }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScope.Some {
 
     /** Whether it covers a subscription with this neighborhood, or a plain one. False if that cannot be decided. */
-    boolean covers(Optional<NeighborhoodDescriptor> asked);
+    boolean covers(Optional<NeighborhoodDescriptor> requested);
 
     /** A text that is different for everything that covers something else, see {@link Canonical}. */
     String canonical();
@@ -19,7 +19,7 @@ sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScop
     /** All subscriptions: plain ones, and so any neighborhood, too. */
     record Everywhere() implements SubscribeScope {
         @Override
-        public boolean covers(Optional<NeighborhoodDescriptor> asked) {
+        public boolean covers(Optional<NeighborhoodDescriptor> requested) {
             return true;
         }
 
@@ -41,11 +41,11 @@ sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScop
         }
 
         @Override
-        public boolean covers(Optional<NeighborhoodDescriptor> asked) {
-            if (asked.isEmpty()) {
+        public boolean covers(Optional<NeighborhoodDescriptor> requested) {
+            if (requested.isEmpty()) {
                 return false;
             }
-            NeighborhoodDescriptor descriptor = asked.get();
+            NeighborhoodDescriptor descriptor = requested.get();
             return (neighborhoods.isEmpty() || neighborhoods.contains(descriptor.id()))
                     && (categories.isEmpty() || selectsOnly(descriptor));
         }

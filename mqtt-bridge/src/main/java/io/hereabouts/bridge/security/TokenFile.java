@@ -33,18 +33,18 @@ final class TokenFile {
     private static final int MAX_BYTES = 1 << 20;
     private static final Duration MAX_SKEW = Duration.ofMinutes(5);
 
-    private final Path folder;
+    private final Path directory;
     private final InstantSource clock;
 
-    /** @param folder that relative paths begin at */
-    TokenFile(Path folder, InstantSource clock) {
-        this.folder = folder;
+    /** @param directory that relative paths begin at */
+    TokenFile(Path directory, InstantSource clock) {
+        this.directory = directory;
         this.clock = clock;
     }
 
     /** The file of keys that a security file names, which has to be looked at for changes as well. */
     Path resolve(String file) {
-        return folder.resolve(file);
+        return directory.resolve(file);
     }
 
     Optional<TokenRules> read(Yaml jwt, Set<String> roles) {
@@ -78,7 +78,7 @@ final class TokenFile {
         Set<String> pinned = new LinkedHashSet<>(algorithms);
         jwt.done();
         return keys.map(source -> new TokenRules(
-                new TokenRules.Wanted(
+                new TokenRules.Expected(
                         jwt.text("jwks-url").or(() -> jwt.text("jwks-file")).orElse(""),
                         issuer,
                         audience,

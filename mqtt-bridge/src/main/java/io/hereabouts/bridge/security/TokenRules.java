@@ -38,7 +38,7 @@ final class TokenRules {
      *
      * @param keys file or URL that the keys are from, for messages
      */
-    record Wanted(
+    record Expected(
             String keys,
             String issuer,
             String audience,
@@ -77,11 +77,11 @@ final class TokenRules {
         }
     }
 
-    private final Wanted wanted;
+    private final Expected wanted;
     private final Optional<Path> file;
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
 
-    TokenRules(Wanted wanted, JWKSource<SecurityContext> keys, Optional<Path> file, InstantSource clock) {
+    TokenRules(Expected wanted, JWKSource<SecurityContext> keys, Optional<Path> file, InstantSource clock) {
         this.wanted = wanted;
         this.file = file;
         Set<JWSAlgorithm> algorithms = new LinkedHashSet<>();

@@ -20,7 +20,7 @@ final class Yaml {
     private final String path;
     private final @Nullable JsonNode node;
     private final List<String> problems;
-    private final Set<String> asked = new HashSet<>();
+    private final Set<String> requested = new HashSet<>();
 
     private Yaml(String path, @Nullable JsonNode node, List<String> problems) {
         this.path = path;
@@ -46,7 +46,7 @@ final class Yaml {
     }
 
     private @Nullable JsonNode get(String key) {
-        asked.add(key);
+        requested.add(key);
         JsonNode found = node == null ? null : node.get(key);
         return found == null || found.isNull() ? null : found;
     }
@@ -168,11 +168,11 @@ final class Yaml {
     void done() {
         if (node != null) {
             node.fieldNames().forEachRemaining(name -> {
-                if (!asked.contains(name)) {
+                if (!requested.contains(name)) {
                     problem(
                             name,
                             "is no key here, expected one of "
-                                    + asked.stream().sorted().toList());
+                                    + requested.stream().sorted().toList());
                 }
             });
         }

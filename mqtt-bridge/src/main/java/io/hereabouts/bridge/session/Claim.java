@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * @param holder edge and run of the edge
  * @param connection number of the client's connection in that run
  * @param user the user that the client id belongs to; null: anybody may take it
- * @param defends whether the edge repeats it against a claim of another user, which then has to give way
+ * @param reasserted whether the edge repeats it against a claim of another user, which then has to give way
  */
-record Claim(Holder holder, long connection, @Nullable String user, boolean defends) {
+record Claim(Holder holder, long connection, @Nullable String user, boolean reasserted) {
 
     /**
      * A process that claims.

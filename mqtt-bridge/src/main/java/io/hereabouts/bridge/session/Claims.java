@@ -31,10 +31,10 @@ final class Claims {
         void withdraw(String client);
 
         /** Stop sending what is not in the topic yet about the client. */
-        void withhold(String client);
+        void cancel(String client);
 
         /** Another edge has taken the client over: this edge's session ends. */
-        void giveUp(String client, Claim mine, Claim to);
+        void surrender(String client, Claim mine, Claim to);
     }
 
     /** Stands for a session from before the edge started; real connections count from 1. */
@@ -43,17 +43,17 @@ final class Claims {
     private static final class Own {
         final Claim claim;
         /** Whether this edge has read its claim in the topic. */
-        boolean placed;
+        boolean confirmed;
         /** When the session ends; null while its client is connected. */
         @Nullable
-        Long ends;
+        Long expiresAt;
 
         Own(Claim claim) {
             this.claim = claim;
         }
 
-        boolean isAway() {
-            return ends != null || claim.connection() == NO_CONNECTION;
+        boolean isOffline() {
+            return expiresAt != null || claim.connection() == NO_CONNECTION;
         }
     }
 
@@ -82,9 +82,9 @@ final class Claims {
     }
 
     /** Clients that have a session but are not connected. */
-    public List<String> away() {
+    public List<String> offlineClients() {
         return own.entrySet().stream()
-                .filter(claimed -> claimed.getValue().isAway())
+                .filter(claimed -> claimed.getValue().isOffline())
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -92,7 +92,7 @@ final class Claims {
     /** The session of a client that was not connected has ended. */
     public void sessionEnded(String client) {
         Own ended = own.get(client);
-        if (ended != null && ended.isAway()) {
+        if (ended != null && ended.isOffline()) {
             end(client);
         }
     }
@@ -106,7 +106,7 @@ final class Claims {
         Own before = own.get(client);
         Own now = new Own(claim);
         if (before != null && before.claim.connection() == claim.connection()) {
-            now.ends = before.ends;
+            now.expiresAt = before.expiresAt;
         }
         own.put(client, now);
         output.claim(client, claim);
@@ -121,7 +121,7 @@ final class Claims {
         if (sessionExpirySeconds == 0) {
             end(client);
         } else {
-            ended.ends = now + sessionExpirySeconds * 1_000;
+            ended.expiresAt = now + sessionExpirySeconds * 1_000;
         }
     }
 
@@ -129,7 +129,7 @@ final class Claims {
     public void tick(long now) {
         List<String> expired = new ArrayList<>();
         own.forEach((client, claim) -> {
-            if (claim.ends != null && claim.ends <= now) {
+            if (claim.expiresAt != null && claim.expiresAt <= now) {
                 expired.add(client);
             }
         });
@@ -144,31 +144,31 @@ final class Claims {
     /**
      * The next record of the topic.
      *
-     * @param said null if it says that nobody has the session
+     * @param received null if it says that nobody has the session
      */
-    public void read(String client, @Nullable Claim said) {
+    public void read(String client, @Nullable Claim received) {
         Own mine = own.get(client);
         if (mine == null) {
             return;
         }
-        if (said != null && said.holder().equals(holder)) {
-            mine.placed |= said.equals(mine.claim);
-        } else if (mine.placed) {
-            contested(client, mine, said);
+        if (received != null && received.holder().equals(holder)) {
+            mine.confirmed |= received.equals(mine.claim);
+        } else if (mine.confirmed) {
+            contested(client, mine, received);
         }
     }
 
-    private void contested(String client, Own mine, @Nullable Claim said) {
+    private void contested(String client, Own mine, @Nullable Claim received) {
         Claim claim = mine.claim;
-        if (said == null || (said.connection() == NO_CONNECTION && claim.connection() != NO_CONNECTION)) {
+        if (received == null || (received.connection() == NO_CONNECTION && claim.connection() != NO_CONNECTION)) {
             // whoever wrote this did not know of this edge's claim yet
             claim(client, claim);
-        } else if (said.isOfAnotherUserThan(claim.user()) && !said.defends()) {
+        } else if (received.isOfAnotherUserThan(claim.user()) && !received.reasserted()) {
             claim(client, new Claim(holder, claim.connection(), claim.user(), true));
         } else {
             own.remove(client);
-            output.withhold(client);
-            output.giveUp(client, claim, said);
+            output.cancel(client);
+            output.surrender(client, claim, received);
         }
     }
 

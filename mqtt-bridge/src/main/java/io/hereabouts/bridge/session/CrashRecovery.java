@@ -29,14 +29,14 @@ final class CrashRecovery {
         EdgeId edge = runtime.config().edge();
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(kafka.producer(runtime.clientId("recovery")))) {
-            OrphanedSessionCleanup left = new OrphanedSessionCleanup(kafka, topics, producer, runtime.clock());
-            if (!runtime.config().keepsSessions()) {
-                var unused = left.cleanUp(edge);
+            OrphanedSessionCleanup cleanup = new OrphanedSessionCleanup(kafka, topics, producer, runtime.clock());
+            if (!runtime.config().persistsSessions()) {
+                var unused = cleanup.cleanUp(edge);
                 return new StoredClaims(edge.value(), Map.of());
             }
-            var unused = left.publishWills(edge);
+            var unused = cleanup.publishWills(edge);
             Map<String, Claim> claims = new HashMap<>();
-            left.claims().forEach((client, claim) -> claims.put(client, ClaimReader.claim(claim)));
+            cleanup.claims().forEach((client, claim) -> claims.put(client, ClaimReader.claim(claim)));
             return new StoredClaims(edge.value(), claims);
         } catch (KafkaException e) {
             throw new IllegalStateException("what edge " + edge + " left behind: " + e.getMessage(), e);

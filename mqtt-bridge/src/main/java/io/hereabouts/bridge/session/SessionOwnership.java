@@ -47,10 +47,10 @@ final class SessionOwnership implements Claims.Output {
             sessions.retry();
         });
         runtime.onFenced(claims::abandon);
-        if (!config.keepsSessions()) {
+        if (!config.persistsSessions()) {
             runtime.onClose(claims::end);
         }
-        runtime.flushedWhen(() -> sessions.unstored() == 0);
+        runtime.flushedWhen(() -> sessions.unacknowledged() == 0);
         return claims;
     }
 
@@ -64,7 +64,7 @@ final class SessionOwnership implements Claims.Output {
                         claim.holder().run(),
                         claim.connection(),
                         claim.user(),
-                        claim.defends())),
+                        claim.reasserted())),
                 () -> {});
     }
 
@@ -74,15 +74,15 @@ final class SessionOwnership implements Claims.Output {
     }
 
     @Override
-    public void withhold(String client) {
+    public void cancel(String client) {
         sessions.forget(Keys.session(client));
     }
 
     /** Ends the client's subscriptions at once, whatever the broker still has to do. */
     @Override
-    public void giveUp(String client, Claim mine, Claim to) {
-        runtime.metrics().refused("connection", to.defends() ? "takeover" : "taken_over");
-        if (to.defends()) {
+    public void surrender(String client, Claim mine, Claim to) {
+        runtime.metrics().refused("connection", to.reasserted() ? "takeover" : "taken_over");
+        if (to.reasserted()) {
             audit.denied(
                     "connection",
                     client,
@@ -94,7 +94,7 @@ final class SessionOwnership implements Claims.Output {
         }
         events.sessionEnded(client, runtime.now());
         if (broker.isRunning()) {
-            var unused = to.defends()
+            var unused = to.reasserted()
                     ? broker.endSession(client, ReasonCode.NOT_AUTHORIZED, "the client id belongs to another user")
                     : broker.endSession(
                             client,

@@ -46,7 +46,7 @@ public final class Sessions {
         this.events = events;
         this.claims = SessionOwnership.start(runtime, producers.control(), broker, audit, events);
         runtime.every(EdgeRuntime.SWEEP, this::sweep);
-        if (!runtime.config().keepsSessions()) {
+        if (!runtime.config().persistsSessions()) {
             runtime.onClose(() -> events.clients().forEach(client -> events.sessionEnded(client, runtime.now())));
         }
     }
@@ -115,7 +115,7 @@ public final class Sessions {
             return;
         }
         Set<String> offline = events.clients();
-        offline.addAll(claims.away());
+        offline.addAll(claims.offlineClients());
         offline.removeIf(events.table()::isConnected);
         List<String> batch = nextBatch(List.copyOf(offline));
         // HiveMQ reads its store on the calling thread, which the edge's thread must not wait for

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 final class SubscriptionDiff {
 
     /** What is to be done. */
-    public interface Repairs {
+    public interface Actions {
         /**
          * The broker has a neighborhood subscription of the client that nobody remembers: the session has to end, so
          * that the client subscribes anew.
@@ -40,72 +40,72 @@ final class SubscriptionDiff {
         void serve(Subscription plain);
 
         /** The broker has a topic filter of statuses that the edge does not know of. */
-        void tell(String client, TopicFilter statuses);
+        void serveStatus(String client, TopicFilter statuses);
 
         /** The edge serves what the broker does not have. */
-        void forget(Subscription subscription);
+        void remove(Subscription subscription);
 
         /**
          * The session is marked with its client's rights, but there is no security file now. The mark has to go,
          * because what is subscribed from now on need not be granted by those rights.
          */
-        void unname(String client, String brokerFilter);
+        void removeAclDigest(String client, String brokerFilter);
     }
 
     /** Something that only one of the two has. */
     public interface Difference {
-        void repair(Repairs repairs);
+        void apply(Actions actions);
     }
 
-    private record Unremembered(String client, String brokerFilter) implements Difference {
+    private record Unknown(String client, String brokerFilter) implements Difference {
         @Override
-        public void repair(Repairs repairs) {
-            repairs.endSession(client, brokerFilter);
+        public void apply(Actions actions) {
+            actions.endSession(client, brokerFilter);
         }
     }
 
-    private record TakenBack(String client, String brokerFilter) implements Difference {
+    private record Unsubscribed(String client, String brokerFilter) implements Difference {
         @Override
-        public void repair(Repairs repairs) {
-            repairs.unsubscribe(client, brokerFilter);
+        public void apply(Actions actions) {
+            actions.unsubscribe(client, brokerFilter);
         }
     }
 
     private record Unserved(Subscription plain) implements Difference {
         @Override
-        public void repair(Repairs repairs) {
-            repairs.serve(plain);
+        public void apply(Actions actions) {
+            actions.serve(plain);
         }
     }
 
-    private record Untold(String client, TopicFilter statuses) implements Difference {
+    private record UnservedStatus(String client, TopicFilter statuses) implements Difference {
         @Override
-        public void repair(Repairs repairs) {
-            repairs.tell(client, statuses);
+        public void apply(Actions actions) {
+            actions.serveStatus(client, statuses);
         }
     }
 
-    private record Unstored(Subscription subscription) implements Difference {
+    private record MissingInBroker(Subscription subscription) implements Difference {
         @Override
-        public void repair(Repairs repairs) {
-            repairs.forget(subscription);
+        public void apply(Actions actions) {
+            actions.remove(subscription);
         }
     }
 
-    private record Named(String client, String brokerFilter) implements Difference {
+    private record StaleAclDigest(String client, String brokerFilter) implements Difference {
         @Override
-        public void repair(Repairs repairs) {
-            repairs.unname(client, brokerFilter);
+        public void apply(Actions actions) {
+            actions.removeAclDigest(client, brokerFilter);
         }
     }
 
     /** Whether a client is told of statuses on a topic filter. */
-    public interface Told {
+    public interface StatusFilters {
         boolean test(String client, TopicFilter statuses);
     }
 
     /** What the edge serves, as of one moment. */
-    public record Served(List<Subscription> subscriptions, Told told) {}
+    public record Served(List<Subscription> subscriptions, StatusFilters statusFilters) {}
 
     private final boolean secured;
     private Set<Difference> last = Set.of();
@@ -116,7 +116,7 @@ final class SubscriptionDiff {
     }
 
     /** Compares while no client is connected: every difference counts. */
-    public List<Difference> atRest(Collection<BrokerSubscription> brokers, Served served) {
+    public List<Difference> initial(Collection<BrokerSubscription> brokers, Served served) {
         return List.copyOf(differences(brokers, served, Set.of()));
     }
 
@@ -125,7 +125,7 @@ final class SubscriptionDiff {
      * so what it does not know was taken back on purpose. If it serves nothing, the broker may have kept a session
      * beyond its end.
      */
-    public List<Difference> again(Collection<BrokerSubscription> brokers, Served served) {
+    public List<Difference> confirmed(Collection<BrokerSubscription> brokers, Served served) {
         Set<String> known =
                 served.subscriptions().stream().map(Subscription::client).collect(Collectors.toSet());
         Set<Difference> now = differences(brokers, served, known);
@@ -137,34 +137,34 @@ final class SubscriptionDiff {
     /** @param known clients of whom the edge has lost nothing */
     private Set<Difference> differences(Collection<BrokerSubscription> brokers, Served edges, Set<String> known) {
         Set<Difference> differences = new LinkedHashSet<>();
-        Set<At> stored = new HashSet<>();
-        brokers.forEach(b -> stored.add(new At(b.client(), b.topicFilter())));
-        Set<At> served = new HashSet<>();
+        Set<Key> stored = new HashSet<>();
+        brokers.forEach(b -> stored.add(new Key(b.client(), b.topicFilter())));
+        Set<Key> served = new HashSet<>();
         for (Subscription subscription : edges.subscriptions()) {
-            At at = new At(subscription.client(), subscription.brokerFilter());
-            served.add(at);
-            if (!stored.contains(at)) {
-                differences.add(new Unstored(subscription));
+            Key key = new Key(subscription.client(), subscription.brokerFilter());
+            served.add(key);
+            if (!stored.contains(key)) {
+                differences.add(new MissingInBroker(subscription));
             }
         }
         for (BrokerSubscription b : brokers) {
             String filter = b.topicFilter();
-            boolean serves = served.contains(new At(b.client(), filter));
-            if (HiddenTopics.isRights(filter)) {
+            boolean serves = served.contains(new Key(b.client(), filter));
+            if (HiddenTopics.isAclDigest(filter)) {
                 if (!secured) {
-                    differences.add(new Named(b.client(), filter));
+                    differences.add(new StaleAclDigest(b.client(), filter));
                 }
             } else if (HiddenTopics.isHidden(filter)) {
                 if (!serves) {
                     differences.add(
                             known.contains(b.client())
-                                    ? new TakenBack(b.client(), filter)
-                                    : new Unremembered(b.client(), filter));
+                                    ? new Unsubscribed(b.client(), filter)
+                                    : new Unknown(b.client(), filter));
                 }
             } else if (HiddenTopics.isStatus(filter)) {
                 TopicFilter statuses = TopicFilter.parse(filter);
-                if (!edges.told().test(b.client(), statuses)) {
-                    differences.add(new Untold(b.client(), statuses));
+                if (!edges.statusFilters().test(b.client(), statuses)) {
+                    differences.add(new UnservedStatus(b.client(), statuses));
                 }
             } else if (!filter.startsWith("$") && !serves) {
                 differences.add(new Unserved(Subscription.plain(b.client(), TopicFilter.parse(filter), b.options())));
@@ -174,5 +174,5 @@ final class SubscriptionDiff {
     }
 
     /** Where a subscription is at the broker. */
-    private record At(String client, String topicFilter) {}
+    private record Key(String client, String topicFilter) {}
 }

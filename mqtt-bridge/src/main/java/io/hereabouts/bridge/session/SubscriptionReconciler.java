@@ -70,13 +70,17 @@ final class SubscriptionReconciler {
     }
 
     private CompletionStage<Void> reconcileAtStart(List<BrokerSubscription> stored) {
-        Repairs repairs = new Repairs();
+        Actions actions = new Actions();
         Set<String> elsewhere =
                 sessions.restore(stored.stream().map(BrokerSubscription::client).collect(Collectors.toSet()));
-        elsewhere.forEach(client -> repairs.end("elsewhere", client));
-        diff.atRest(stored.stream().filter(s -> !elsewhere.contains(s.client())).toList(), served())
-                .forEach(difference -> difference.repair(repairs));
-        return CompletableFuture.allOf(repairs.pending.toArray(new CompletableFuture<?>[0]));
+        elsewhere.forEach(client -> actions.end("claimed_elsewhere", client));
+        diff.initial(
+                        stored.stream()
+                                .filter(s -> !elsewhere.contains(s.client()))
+                                .toList(),
+                        served())
+                .forEach(difference -> difference.apply(actions));
+        return CompletableFuture.allOf(actions.pending.toArray(new CompletableFuture<?>[0]));
     }
 
     private void reconcile() {
@@ -86,13 +90,13 @@ final class SubscriptionReconciler {
         running = true;
         SubscriptionDiff.Served served = served();
         var unused = broker.subscriptions()
-                .thenApplyAsync(stored -> diff.again(stored, served))
+                .thenApplyAsync(stored -> diff.confirmed(stored, served))
                 .whenCompleteAsync(
                         (differences, failure) -> {
                             running = false;
                             if (failure == null) {
-                                Repairs repairs = new Repairs();
-                                differences.forEach(difference -> difference.repair(repairs));
+                                Actions actions = new Actions();
+                                differences.forEach(difference -> difference.apply(actions));
                             } else {
                                 LOG.warn("Cannot list HiveMQ's subscriptions: {}", failure.toString());
                             }
@@ -121,7 +125,7 @@ final class SubscriptionReconciler {
                 (client, filter) -> statusFilters.getOrDefault(client, Set.of()).contains(filter));
     }
 
-    private final class Repairs implements SubscriptionDiff.Repairs {
+    private final class Actions implements SubscriptionDiff.Actions {
 
         /** What the broker has yet to finish. */
         private final List<CompletableFuture<?>> pending = new ArrayList<>();
@@ -129,7 +133,7 @@ final class SubscriptionReconciler {
         @Override
         public void endSession(String client, String brokerFilter) {
             if (!subscriptions.isWanted(client, brokerFilter)) {
-                end("unremembered", client);
+                end("unknown", client);
             }
         }
 
@@ -137,7 +141,7 @@ final class SubscriptionReconciler {
         @Override
         public void unsubscribe(String client, String brokerFilter) {
             if (!subscriptions.isWanted(client, brokerFilter)) {
-                count("taken_back", client);
+                count("unsubscribed", client);
                 remove(client, brokerFilter);
             }
         }
@@ -162,22 +166,22 @@ final class SubscriptionReconciler {
         }
 
         @Override
-        public void tell(String client, TopicFilter filter) {
-            count("untold", client);
+        public void serveStatus(String client, TopicFilter filter) {
+            count("unserved_status", client);
             statuses.serve(client, filter);
         }
 
         @Override
-        public void forget(Subscription subscription) {
+        public void remove(Subscription subscription) {
             if (subscription.equals(subscriptions.table().get(subscription.key()))) {
-                count("unstored", subscription.client());
+                count("missing_in_broker", subscription.client());
                 subscriptions.remove(List.of(subscription.key()));
             }
         }
 
         /** Where that fails at the start, the edge does not start. */
         @Override
-        public void unname(String client, String brokerFilter) {
+        public void removeAclDigest(String client, String brokerFilter) {
             remove(client, brokerFilter);
         }
 
@@ -186,7 +190,7 @@ final class SubscriptionReconciler {
         }
 
         private void count(String kind, String client) {
-            runtime.metrics().repaired(kind);
+            runtime.metrics().reconciled(kind);
             LOG.info("Reconciled the subscriptions of client {}: {}", client, kind);
         }
     }

@@ -20,25 +20,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class RerouteWriter {
 
-    private static final long MOST_BYTES = 4L << 20;
+    private static final long MAX_BYTES = 4L << 20;
 
     /** Brings a publication to the router again. */
-    public interface Hands {
-        CompletableFuture<Void> on(int qos, EntityId entity, byte[] publication, RerouteHeader header);
+    public interface Sink {
+        CompletableFuture<Void> reroute(int qos, EntityId entity, byte[] publication, RerouteHeader header);
     }
 
     private record Waiting(
-            int bytes, boolean isPatient, Supplier<CompletableFuture<Void>> write, CompletableFuture<Void> done) {}
+            int bytes, boolean retriable, Supplier<CompletableFuture<Void>> write, CompletableFuture<Void> done) {}
 
-    private final Hands hands;
+    private final Sink sink;
     private final Executor loop;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    private final List<Waiting> again = new ArrayList<>();
-    private long bytesUnderway;
+    private final List<Waiting> retries = new ArrayList<>();
+    private long inFlightBytes;
 
     /** @param loop the edge's thread */
-    public RerouteWriter(Hands hands, Executor loop) {
-        this.hands = hands;
+    public RerouteWriter(Sink sink, Executor loop) {
+        this.sink = sink;
         this.loop = loop;
     }
 
@@ -46,42 +46,43 @@ final class RerouteWriter {
      * Sends a publication. Completes when Kafka has it, however long that takes; fails if Kafka can never have it, and
      * at QoS 0 if Kafka does not take it at once.
      */
-    public CompletableFuture<Void> on(int qos, EntityId entity, byte[] publication, RerouteHeader header) {
+    public CompletableFuture<Void> reroute(int qos, EntityId entity, byte[] publication, RerouteHeader header) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        waiting.add(new Waiting(publication.length, qos > 0, () -> hands.on(qos, entity, publication, header), done));
+        waiting.add(
+                new Waiting(publication.length, qos > 0, () -> sink.reroute(qos, entity, publication, header), done));
         pump();
         return done;
     }
 
     /** Tries again what there was no room for. */
     public void tick() {
-        for (int i = again.size() - 1; i >= 0; i--) {
-            waiting.addFirst(again.get(i));
+        for (int i = retries.size() - 1; i >= 0; i--) {
+            waiting.addFirst(retries.get(i));
         }
-        again.clear();
+        retries.clear();
         pump();
     }
 
     private void pump() {
-        while (again.isEmpty() && bytesUnderway < MOST_BYTES) {
+        while (retries.isEmpty() && inFlightBytes < MAX_BYTES) {
             Waiting next = waiting.poll();
             if (next == null) {
                 return;
             }
-            bytesUnderway += next.bytes();
+            inFlightBytes += next.bytes();
             var unused = next.write().get().whenComplete((done, failure) -> loop.execute(() -> ended(next, failure)));
         }
     }
 
-    private void ended(Waiting what, @Nullable Throwable failure) {
-        bytesUnderway -= what.bytes();
+    private void ended(Waiting reroute, @Nullable Throwable failure) {
+        inFlightBytes -= reroute.bytes();
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause == null) {
-            what.done().complete(null);
-        } else if (what.isPatient() && cause instanceof RetriableException) {
-            again.add(what);
+            reroute.done().complete(null);
+        } else if (reroute.retriable() && cause instanceof RetriableException) {
+            retries.add(reroute);
         } else {
-            what.done().completeExceptionally(cause);
+            reroute.done().completeExceptionally(cause);
         }
         pump();
     }

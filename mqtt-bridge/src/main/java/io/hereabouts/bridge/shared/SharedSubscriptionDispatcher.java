@@ -97,14 +97,14 @@ final class SharedSubscriptionDispatcher {
 
     /** See {@link Deliveries.Reassigner}. */
     List<OutboundPublish> reassign(OutboundPublish message, DropReason reason, long now) {
-        Group group = message.copy().via().group();
+        Group group = message.recipient().via().group();
         Publication publication = message.publication();
         if (reason == DropReason.SESSION_ENDED && hasConnectedMember(group.handle(), publication.getTopic())) {
             List<Recipient> members = FanOut.expand(
                     subscriptions.table(),
                     new FanOut.Matched(List.of(group.handle()), message.entity(), publication),
                     connected);
-            members.forEach(member -> metrics.handedOn("member"));
+            members.forEach(member -> metrics.rerouted("member"));
             return members.stream().map(message::to).toList();
         }
         reroutedAt = now;
@@ -112,17 +112,17 @@ final class SharedSubscriptionDispatcher {
                 group,
                 message.entity(),
                 Framing.encode(publication),
-                message.copy().qos(),
+                message.recipient().qos(),
                 message.origin(),
                 reason);
         return List.of();
     }
 
-    /** @param otherwise why it is dropped if it was rerouted too often */
+    /** @param dropReason why it is dropped if it was rerouted too often */
     private void reroute(
-            Group group, String entity, byte[] framed, int qos, OutboundPublish.Origin origin, DropReason otherwise) {
+            Group group, String entity, byte[] framed, int qos, OutboundPublish.Origin origin, DropReason dropReason) {
         if (origin.hops() >= RerouteHeader.MAX_HOPS) {
-            metrics.dropped(otherwise, qos);
+            metrics.dropped(dropReason, qos);
             return;
         }
         Interest tried = new Interest(
@@ -130,10 +130,10 @@ final class SharedSubscriptionDispatcher {
                 group.filter().topicFilter(),
                 group.filter().share(),
                 subscriptions.edge());
-        metrics.handedOn("edge");
-        budget.leaves(
+        metrics.rerouted("edge");
+        budget.addReroute(
                 origin.offset(),
-                writer.on(qos, EntityId.of(entity), framed, new RerouteHeader(tried, origin.hops() + 1))
+                writer.reroute(qos, EntityId.of(entity), framed, new RerouteHeader(tried, origin.hops() + 1))
                         .whenComplete((done, failure) -> {
                             if (failure != null) {
                                 metrics.dropped(DropReason.NOT_REROUTED, qos);

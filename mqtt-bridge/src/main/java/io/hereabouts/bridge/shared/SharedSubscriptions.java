@@ -37,14 +37,14 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Deliverie
         this.runtime = runtime;
         this.store = store;
         this.dispatcher = new SharedSubscriptionDispatcher(
-                runtime.config().keepsSessions() ? runtime.now() : 0,
+                runtime.config().persistsSessions() ? runtime.now() : 0,
                 store.subscriptions(),
                 sessions::isConnected,
                 writer,
                 budget,
                 runtime.metrics());
         runtime.every(EdgeRuntime.TICK, writer::tick);
-        if (!runtime.config().keepsSessions()) {
+        if (!runtime.config().persistsSessions()) {
             runtime.beforeClose(this::drain);
         }
     }

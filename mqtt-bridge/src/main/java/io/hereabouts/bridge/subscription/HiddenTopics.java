@@ -30,9 +30,9 @@ public final class HiddenTopics {
      * A topic filter on which nobody publishes, for neighborhoods that the edge wants to know but not to get
      * publications for.
      */
-    public static final TopicFilter NOBODYS = TopicFilter.parse(ROOT + "access");
+    public static final TopicFilter ACCESS = TopicFilter.parse(ROOT + "access");
 
-    private static final String RIGHTS = ROOT + "rights/";
+    private static final String ACL_DIGESTS = ROOT + "rights/";
     private static final String NEIGHBORHOODS = ROOT + "n/";
     private static final int PREFIX_CHARS = NEIGHBORHOODS.length() + 32 + 1;
 
@@ -84,13 +84,13 @@ public final class HiddenTopics {
      *
      * @param digest of user and rights
      */
-    public static String rights(String digest) {
-        return RIGHTS + digest;
+    public static String aclDigest(String digest) {
+        return ACL_DIGESTS + digest;
     }
 
-    /** True for what {@link #rights} makes. */
-    public static boolean isRights(String topicFilter) {
-        return topicFilter.startsWith(RIGHTS);
+    /** True for what {@link #aclDigest} makes. */
+    public static boolean isAclDigest(String topicFilter) {
+        return topicFilter.startsWith(ACL_DIGESTS);
     }
 
     /**
@@ -105,7 +105,7 @@ public final class HiddenTopics {
      * A topic filter that matches nothing and that nobody has subscribed; it takes the place of one that must not be
      * touched.
      */
-    public static String nothing(int index) {
+    public static String placeholder(int index) {
         return ROOT + "none/" + index;
     }
 }

@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecentGroups {
 
-    private static final long MOST_BYTES = 8L << 20;
+    private static final long MAX_BYTES = 8L << 20;
     private static final int GROUP_BYTES = 200;
 
     private final LruCache<Long, Group> byHandle = new LruCache<>(
-            MOST_BYTES,
+            MAX_BYTES,
             (handle, group) -> GROUP_BYTES + 2 * group.filter().text().length());
 
     /** Deliveries may come for it. */
-    public void note(Group group) {
+    public void add(Group group) {
         byHandle.put(group.handle(), group);
     }
 

@@ -30,7 +30,7 @@ final class SubscriptionRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionRecovery.class);
 
     /** Fits into the producer's buffer, which does not wait when it is full. */
-    private static final int AT_A_TIME = 1_000;
+    private static final int BATCH_SIZE = 1_000;
 
     private SubscriptionRecovery() {}
 
@@ -38,35 +38,41 @@ final class SubscriptionRecovery {
      * Reads both Kafka topics to their ends and removes all keys of the edge except those of subscriptions that are
      * kept; returns when Kafka has taken that.
      *
-     * @param keep whether the subscriptions of a client are kept
+     * @param isPersistent whether the subscriptions of a client are kept
      * @return the subscriptions that are, and the groups that were shared
      * @throws IllegalStateException if Kafka does not answer
      */
-    public static SubscriptionStore.Recovered run(EdgeConfig config, EdgeProducer producer, Predicate<String> keep) {
+    public static SubscriptionStore.Recovered run(
+            EdgeConfig config, EdgeProducer producer, Predicate<String> isPersistent) {
         TopicCatalogue topics = config.topics();
         EdgeId edge = config.edge();
         List<EdgeStateRecord> found = EdgeStateRecord.find(config.kafka(), topics, edge);
-        List<Subscription> kept = new ArrayList<>();
+        List<Subscription> persistent = new ArrayList<>();
         Set<Group> groups = new HashSet<>();
-        Set<ByteBuffer> keptKeys = new HashSet<>();
-        for (EdgeStateRecord left : found) {
-            if (left.topic().equals(topics.interests())) {
-                interest(left).filter(Interest::isShared).ifPresent(shared -> groups.add(shared.group()));
+        Set<ByteBuffer> persistentKeys = new HashSet<>();
+        for (EdgeStateRecord record : found) {
+            if (record.topic().equals(topics.interests())) {
+                interest(record).filter(Interest::isShared).ifPresent(shared -> groups.add(shared.group()));
             } else {
-                subscription(left).filter(s -> keep.test(s.client())).ifPresent(subscription -> {
-                    kept.add(subscription);
-                    keptKeys.add(ByteBuffer.wrap(SubscriptionRow.key(edge, subscription.key())));
-                    keptKeys.add(ByteBuffer.wrap(Keys.interest(subscription.interest(edge))));
+                subscription(record).filter(s -> isPersistent.test(s.client())).ifPresent(subscription -> {
+                    persistent.add(subscription);
+                    persistentKeys.add(ByteBuffer.wrap(SubscriptionRow.key(edge, subscription.key())));
+                    persistentKeys.add(ByteBuffer.wrap(Keys.interest(subscription.interest(edge))));
                 });
             }
         }
-        remove(found.stream().filter(left -> !keptKeys.contains(left.key())).toList(), edge, producer);
-        return new SubscriptionStore.Recovered(kept, groups);
+        remove(
+                found.stream()
+                        .filter(record -> !persistentKeys.contains(record.key()))
+                        .toList(),
+                edge,
+                producer);
+        return new SubscriptionStore.Recovered(persistent, groups);
     }
 
-    private static Optional<Interest> interest(EdgeStateRecord left) {
+    private static Optional<Interest> interest(EdgeStateRecord record) {
         try {
-            return Optional.of(Keys.parseInterest(left.key().array()));
+            return Optional.of(Keys.parseInterest(record.key().array()));
         } catch (UndecodableException e) {
             LOG.warn("interest of an earlier run left out: {}", e.getMessage());
             return Optional.empty();
@@ -74,9 +80,9 @@ final class SubscriptionRecovery {
     }
 
     /** Empty if the record cannot be read. */
-    private static Optional<Subscription> subscription(EdgeStateRecord left) {
+    private static Optional<Subscription> subscription(EdgeStateRecord record) {
         try {
-            return Optional.of(SubscriptionRow.read(left.value().array()));
+            return Optional.of(SubscriptionRow.read(record.value().array()));
         } catch (UndecodableException e) {
             LOG.warn("subscription of an earlier run left out: {}", e.getMessage());
             return Optional.empty();
@@ -85,9 +91,9 @@ final class SubscriptionRecovery {
 
     private static void remove(List<EdgeStateRecord> found, EdgeId edge, EdgeProducer producer) {
         try {
-            for (int i = 0; i < found.size(); i += AT_A_TIME) {
-                List<EdgeStateRecord> some = found.subList(i, Math.min(found.size(), i + AT_A_TIME));
-                CompletableFuture.allOf(some.stream()
+            for (int i = 0; i < found.size(); i += BATCH_SIZE) {
+                List<EdgeStateRecord> batch = found.subList(i, Math.min(found.size(), i + BATCH_SIZE));
+                CompletableFuture.allOf(batch.stream()
                                 .map(f -> producer.send(
                                         f.topic(), f.partition(), f.key().array(), null))
                                 .toArray(CompletableFuture<?>[]::new))

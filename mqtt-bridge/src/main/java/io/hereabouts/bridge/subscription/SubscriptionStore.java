@@ -78,7 +78,7 @@ public final class SubscriptionStore implements SessionListener {
 
     /** Whether Kafka has acknowledged all interests and subscriptions. */
     public boolean isFlushed() {
-        return writer.unstored() == 0;
+        return writer.unacknowledged() == 0;
     }
 
     private void restore(Recovered recovered) {
@@ -89,7 +89,7 @@ public final class SubscriptionStore implements SessionListener {
     private void renew(Set<Interest> withdrawn) {
         for (Interest interest : withdrawn) {
             if (!runtime.isFenced() && subscriptions.renew(interest, runtime.now())) {
-                runtime.metrics().repaired("withdrawn");
+                runtime.metrics().reconciled("withdrawn");
                 LOG.warn("Another process withdrew interest {}; requesting it again", interest);
             }
         }
@@ -102,7 +102,7 @@ public final class SubscriptionStore implements SessionListener {
 
     @Override
     public void sessionEnded(String client, long now) {
-        subscriptions.clientGone(client);
+        subscriptions.removeClient(client);
     }
 
     @Override

@@ -61,8 +61,8 @@ final class SubscriptionWriter implements Subscriptions.Effects {
     }
 
     /** How many keys have a value that Kafka has not taken yet. */
-    public int unstored() {
-        return interests.unstored() + rows.unstored();
+    public int unacknowledged() {
+        return interests.unacknowledged() + rows.unacknowledged();
     }
 
     private void putInterest(Interest interest, byte[] value) {

@@ -90,31 +90,31 @@ public final class Subscriptions {
      */
     public PendingSubscription begin(
             Subscription wanted, long now, long timeoutMillis, PendingSubscription.Outcome outcome) {
-        PendingSubscription subscribing =
+        PendingSubscription pendingSubscription =
                 new PendingSubscription(wanted, wanted.interest(edge), now + timeoutMillis, timeoutMillis, outcome);
         Interests.Waiter waiter = new Interests.Waiter() {
             @Override
             public void active() {
-                storeRow(subscribing);
+                storeRow(pendingSubscription);
             }
 
             @Override
             public void refused(ReasonCode reasonCode, String reason) {
-                refuse(subscribing, reasonCode, reason);
+                refuse(pendingSubscription, reasonCode, reason);
             }
         };
         boolean ambiguous = isAmbiguous(wanted);
-        pending.put(subscribing, waiter);
-        interests.acquire(subscribing.interest, wanted.constraint().canonicalText(), now, waiter);
+        pending.put(pendingSubscription, waiter);
+        interests.acquire(pendingSubscription.interest, wanted.constraint().canonicalText(), now, waiter);
         if (ambiguous) {
             refuse(
-                    subscribing,
+                    pendingSubscription,
                     ReasonCode.QUOTA_EXCEEDED,
                     "deliveries could not be told from those for another subscription");
         } else {
-            note(wanted);
+            rememberGroup(wanted);
         }
-        return subscribing;
+        return pendingSubscription;
     }
 
     /**
@@ -122,14 +122,14 @@ public final class Subscriptions {
      *
      * @return false if it was taken back meanwhile
      */
-    public boolean commit(PendingSubscription subscribing) {
-        if (subscribing.state != State.READY) {
+    public boolean commit(PendingSubscription pendingSubscription) {
+        if (pendingSubscription.state != State.READY) {
             return false;
         }
-        finish(subscribing);
-        Subscription previous = table.put(subscribing.wanted);
+        finish(pendingSubscription);
+        Subscription previous = table.put(pendingSubscription.wanted);
         if (previous != null) {
-            note(previous);
+            rememberGroup(previous);
             interests.release(previous.interest(edge), null);
         }
         return true;
@@ -139,9 +139,9 @@ public final class Subscriptions {
      * Takes everything back that {@link #begin} did, unless the subscription was refused or committed. If the outcome
      * is still open, it is refused.
      */
-    public void abort(PendingSubscription subscribing, String reason) {
-        if (subscribing.state != State.DONE) {
-            refuse(subscribing, ReasonCode.QUOTA_EXCEEDED, reason);
+    public void abort(PendingSubscription pendingSubscription, String reason) {
+        if (pendingSubscription.state != State.DONE) {
+            refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, reason);
         }
     }
 
@@ -160,7 +160,7 @@ public final class Subscriptions {
      * asked for anew, in case the resolver has not got it.
      */
     public void restore(Subscription subscription, long now) {
-        note(subscription);
+        rememberGroup(subscription);
         interests.acquire(subscription.interest(edge), subscription.constraint().canonicalText(), now, null);
         table.put(subscription);
     }
@@ -171,7 +171,7 @@ public final class Subscriptions {
      */
     public void hold(Set<NeighborhoodDescriptor> neighborhoods, long now) {
         Map<Interest, String> next = new LinkedHashMap<>();
-        neighborhoods.forEach(n -> next.put(new Interest(n.id(), HiddenTopics.NOBODYS, edge), n.canonicalText()));
+        neighborhoods.forEach(n -> next.put(new Interest(n.id(), HiddenTopics.ACCESS, edge), n.canonicalText()));
         next.forEach((interest, descriptor) -> {
             if (held.add(interest)) {
                 interests.acquire(interest, descriptor, now, null);
@@ -197,7 +197,7 @@ public final class Subscriptions {
             Subscription subscription = table.remove(key);
             if (subscription != null) {
                 removed.add(subscription);
-                note(subscription);
+                rememberGroup(subscription);
                 effects.dropRow(key);
                 interests.release(subscription.interest(edge), null);
             }
@@ -206,23 +206,23 @@ public final class Subscriptions {
     }
 
     /** The client's session has ended: nothing of it stays. Returns the subscriptions that it had. */
-    public List<Subscription> clientGone(String client) {
+    public List<Subscription> removeClient(String client) {
         abortAllOf(client);
         return remove(table.ofClient(client).stream().map(Subscription::key).toList());
     }
 
     /** The client's connection is gone: what was pending is taken back. */
     public void abortAllOf(String client) {
-        for (PendingSubscription subscribing : List.copyOf(pending.keySet())) {
-            if (subscribing.client().equals(client)) {
-                abort(subscribing, "the client is gone");
+        for (PendingSubscription pendingSubscription : List.copyOf(pending.keySet())) {
+            if (pendingSubscription.client().equals(client)) {
+                abort(pendingSubscription, "the client is gone");
             }
         }
     }
 
     /** The edge ends: all that was pending is taken back. */
     public void abortAll() {
-        List.copyOf(pending.keySet()).forEach(subscribing -> abort(subscribing, "the edge ends"));
+        List.copyOf(pending.keySet()).forEach(pendingSubscription -> abort(pendingSubscription, "the edge ends"));
     }
 
     /** From now on an interest has to be active in these generations of the filters. */
@@ -256,15 +256,15 @@ public final class Subscriptions {
     /** Repeats requests and refuses what took too long. */
     public void tick(long now) {
         interests.tick(now);
-        for (PendingSubscription subscribing : List.copyOf(pending.keySet())) {
-            if (subscribing.state != State.READY && now >= subscribing.deadline) {
-                String waiting = subscribing.state == State.STORING_ROW
+        for (PendingSubscription pendingSubscription : List.copyOf(pending.keySet())) {
+            if (pendingSubscription.state != State.READY && now >= pendingSubscription.deadline) {
+                String waiting = pendingSubscription.state == State.STORING_ROW
                         ? "Kafka has not acknowledged the subscription"
-                        : interests.waitingFor(subscribing.interest);
+                        : interests.waitingFor(pendingSubscription.interest);
                 refuse(
-                        subscribing,
+                        pendingSubscription,
                         ReasonCode.QUOTA_EXCEEDED,
-                        "neighborhood not active after " + subscribing.timeout + " ms: " + waiting);
+                        "neighborhood not active after " + pendingSubscription.timeout + " ms: " + waiting);
             }
         }
     }
@@ -295,15 +295,15 @@ public final class Subscriptions {
                 .anyMatch(s -> s.brokerFilter().equals(brokerFilter));
     }
 
-    private void note(Subscription subscription) {
+    private void rememberGroup(Subscription subscription) {
         if (subscription.isShared()) {
-            groups.note(subscription.group());
+            groups.add(subscription.group());
         }
     }
 
     /** Deliveries may come for this group, although it has no member here. */
     public void expect(Group group) {
-        groups.note(group);
+        groups.add(group);
     }
 
     /** Whether deliveries may be for any group. */
@@ -373,24 +373,24 @@ public final class Subscriptions {
                         .anyMatch(other -> !other.wanted.isShared() && other.wanted.handle() == handle);
     }
 
-    private void storeRow(PendingSubscription subscribing) {
-        if (subscribing.state != State.REQUESTED) {
+    private void storeRow(PendingSubscription pendingSubscription) {
+        if (pendingSubscription.state != State.REQUESTED) {
             return;
         }
-        subscribing.state = State.STORING_ROW;
-        effects.storeRow(subscribing.wanted, () -> {
-            if (subscribing.state == State.STORING_ROW) {
-                subscribing.state = State.READY;
-                subscribing.outcome.ready();
+        pendingSubscription.state = State.STORING_ROW;
+        effects.storeRow(pendingSubscription.wanted, () -> {
+            if (pendingSubscription.state == State.STORING_ROW) {
+                pendingSubscription.state = State.READY;
+                pendingSubscription.outcome.ready();
             }
         });
     }
 
-    private void refuse(PendingSubscription subscribing, ReasonCode reasonCode, String reason) {
-        State state = subscribing.state;
-        Interests.Waiter waiter = finish(subscribing);
+    private void refuse(PendingSubscription pendingSubscription, ReasonCode reasonCode, String reason) {
+        State state = pendingSubscription.state;
+        Interests.Waiter waiter = finish(pendingSubscription);
         if (state == State.STORING_ROW || state == State.READY) {
-            Subscription.Key key = subscribing.wanted.key();
+            Subscription.Key key = pendingSubscription.wanted.key();
             Subscription old = table.get(key);
             if (old == null) {
                 effects.dropRow(key);
@@ -398,17 +398,17 @@ public final class Subscriptions {
                 effects.storeRow(old, () -> {});
             }
         }
-        interests.release(subscribing.interest, waiter);
+        interests.release(pendingSubscription.interest, waiter);
         if (state != State.READY) {
-            subscribing.outcome.refused(reasonCode, reason);
+            pendingSubscription.outcome.refused(reasonCode, reason);
         }
     }
 
-    private Interests.Waiter finish(PendingSubscription subscribing) {
-        subscribing.state = State.DONE;
-        Interests.Waiter waiter = pending.remove(subscribing);
+    private Interests.Waiter finish(PendingSubscription pendingSubscription) {
+        pendingSubscription.state = State.DONE;
+        Interests.Waiter waiter = pending.remove(pendingSubscription);
         if (waiter == null) {
-            throw new IllegalStateException("already done: " + subscribing.wanted);
+            throw new IllegalStateException("already done: " + pendingSubscription.wanted);
         }
         return waiter;
     }

@@ -46,14 +46,14 @@ final class WithdrawnInterestReader {
         try {
             Interest interest = Keys.parseInterest(record.key());
             if (interest.edge().equals(edge)) {
-                note(interest, record.value() == null);
+                update(interest, record.value() == null);
             }
         } catch (UndecodableException e) {
             LOG.warn("the interest at {} is left out: {}", record.offset(), e.getMessage());
         }
     }
 
-    private synchronized void note(Interest interest, boolean isWithdrawn) {
+    private synchronized void update(Interest interest, boolean isWithdrawn) {
         if (isWithdrawn) {
             withdrawn.add(interest);
         } else {

@@ -57,7 +57,7 @@ public final class WillMessages implements SessionListener {
         CompletableFuture<Stored> stored = new CompletableFuture<>();
         runtime.loop().execute(() -> {
             // if the connection is closed after this check, the loop hears of that after this task
-            if (!closed.getAsBoolean() && !wills.announce(will, () -> stored.complete(Stored.OK))) {
+            if (!closed.getAsBoolean() && !wills.register(will, () -> stored.complete(Stored.OK))) {
                 stored.complete(Stored.BUFFER_FULL);
             }
         });
@@ -71,7 +71,7 @@ public final class WillMessages implements SessionListener {
      */
     public void storeBridged(ClientWill will) {
         runtime.loop().execute(() -> {
-            if (!wills.announce(will, () -> {})) {
+            if (!wills.register(will, () -> {})) {
                 runtime.metrics()
                         .dropped(DropReason.NOT_BRIDGED, will.publication().getQos());
             }

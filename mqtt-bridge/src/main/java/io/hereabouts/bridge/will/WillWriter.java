@@ -34,7 +34,7 @@ final class WillWriter implements Wills.Output {
     private final CompactedTopicWriter wills;
     private final Publishing publishing;
     private final List<ClientWill> unwritten = new ArrayList<>();
-    private int underway;
+    private int inFlight;
     private boolean abandoned;
 
     WillWriter(EdgeRuntime runtime, EdgeProducer producer, Publishing publishing) {
@@ -45,12 +45,12 @@ final class WillWriter implements Wills.Output {
     }
 
     @Override
-    public void keep(ClientWill will, Runnable kept) {
+    public void store(ClientWill will, Runnable onStored) {
         Will record = new Will(
                 will.entity().map(EntityId::value).orElse(WillBytes.NO_ENTITY),
                 will.delaySeconds(),
                 ByteBuffer.wrap(Framing.encode(will.publication())));
-        wills.put(0, key(will), Framing.encode(record), kept);
+        wills.put(0, key(will), Framing.encode(record), onStored);
     }
 
     @Override
@@ -65,7 +65,7 @@ final class WillWriter implements Wills.Output {
      */
     @Override
     public void publish(ClientWill will) {
-        underway++;
+        inFlight++;
         Publication publication = Publication.newBuilder(will.publication())
                 .setEventTime(runtime.now())
                 .build();
@@ -81,7 +81,7 @@ final class WillWriter implements Wills.Output {
     }
 
     private void written(ClientWill will, @Nullable Throwable failure) {
-        underway--;
+        inFlight--;
         int qos = will.publication().getQos();
         if (failure == null) {
             publishing.count(qos, will.entity(), true);
@@ -116,9 +116,9 @@ final class WillWriter implements Wills.Output {
             return;
         }
         wills.retry();
-        List<ClientWill> again = List.copyOf(unwritten);
+        List<ClientWill> retries = List.copyOf(unwritten);
         unwritten.clear();
-        again.forEach(this::publish);
+        retries.forEach(this::publish);
     }
 
     /** Another process has these wills now: nothing more is written about them. */
@@ -128,7 +128,7 @@ final class WillWriter implements Wills.Output {
 
     /** How many wills have yet to be stored in Kafka, published or removed. */
     public int unsettled() {
-        return abandoned ? 0 : wills.unstored() + unwritten.size() + underway;
+        return abandoned ? 0 : wills.unacknowledged() + unwritten.size() + inFlight;
     }
 
     private byte[] key(ClientWill will) {

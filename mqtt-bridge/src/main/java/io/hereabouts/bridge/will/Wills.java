@@ -19,7 +19,7 @@ final class Wills {
     /** What is to be done with a will; called on the caller's thread. */
     public interface Output {
         /** Store it in Kafka. */
-        void keep(ClientWill will, Runnable kept);
+        void store(ClientWill will, Runnable onStored);
 
         /** Publish it, then remove it from Kafka. */
         void publish(ClientWill will);
@@ -54,7 +54,7 @@ final class Wills {
     private final long maxBytes;
 
     /** By connection, those whose connections are not accepted yet. */
-    private final Map<Long, ClientWill> announced = new HashMap<>();
+    private final Map<Long, ClientWill> registered = new HashMap<>();
 
     private final Map<String, Accepted> accepted = new HashMap<>();
     private long bytes;
@@ -68,16 +68,16 @@ final class Wills {
     /**
      * Keeps the will of a connection that is about to be accepted.
      *
-     * @param kept run by the edge's thread when Kafka has it
+     * @param onStored run by the edge's thread when Kafka has it
      * @return false if there is no room for it
      */
-    public boolean announce(ClientWill will, Runnable kept) {
+    public boolean register(ClientWill will, Runnable onStored) {
         if (bytes + will.bytes() > maxBytes) {
             return false;
         }
         bytes += will.bytes();
-        announced.put(will.connection(), will);
-        output.keep(will, kept);
+        registered.put(will.connection(), will);
+        output.store(will, onStored);
         return true;
     }
 
@@ -95,7 +95,7 @@ final class Wills {
                 forget(before.will, End.RETURNED);
             }
         }
-        ClientWill will = announced.remove(connection);
+        ClientWill will = registered.remove(connection);
         if (will != null) {
             accepted.put(client, new Accepted(will));
         }
@@ -104,11 +104,11 @@ final class Wills {
     /**
      * A connection has ended.
      *
-     * @param properly by a DISCONNECT of the client with reason 0x00
+     * @param normal by a DISCONNECT of the client with reason 0x00
      * @param sessionExpirySeconds how long the session lasts from now on
      */
-    public void disconnected(String client, long connection, boolean properly, long sessionExpirySeconds, long now) {
-        ClientWill refused = announced.remove(connection);
+    public void disconnected(String client, long connection, boolean normal, long sessionExpirySeconds, long now) {
+        ClientWill refused = registered.remove(connection);
         if (refused != null) {
             forget(refused, End.REFUSED);
         }
@@ -117,7 +117,7 @@ final class Wills {
             return;
         }
         long wait = Math.min(ended.will.delaySeconds(), sessionExpirySeconds);
-        if (properly) {
+        if (normal) {
             accepted.remove(client);
             forget(ended.will, End.DISCONNECTED);
         } else if (wait == 0) {
@@ -157,14 +157,14 @@ final class Wills {
         List<Accepted> all = List.copyOf(accepted.values());
         accepted.clear();
         all.forEach(this::publish);
-        List.copyOf(announced.values()).forEach(will -> forget(will, End.REFUSED));
-        announced.clear();
+        List.copyOf(registered.values()).forEach(will -> forget(will, End.REFUSED));
+        registered.clear();
     }
 
     /** Another process has these wills from now on: nothing is published or removed here. */
     public void abandon() {
         accepted.clear();
-        announced.clear();
+        registered.clear();
         bytes = 0;
     }
 

@@ -30,7 +30,7 @@ class EdgeConfigTest {
         assertThat(config.queues().window()).isEqualTo(1_000);
         assertThat(config.queues().messages()).isEqualTo(100_000);
         assertThat(config.queues().bytes()).isEqualTo(64L << 20);
-        assertThat(config.keepsSessions()).isFalse();
+        assertThat(config.persistsSessions()).isFalse();
         assertThat(config.publish().retainedBytes()).isEqualTo(64L << 20);
     }
 

@@ -42,7 +42,7 @@ class ClientDeliveriesTest {
         }
 
         @Override
-        public void handedOver(OutboundPublish message, long now) {
+        public void transmitted(OutboundPublish message, long now) {
             handedOver.add(now);
         }
 
@@ -57,14 +57,14 @@ class ClientDeliveriesTest {
         }
 
         @Override
-        public void left(OutboundPublish message, DropReason reason, long now) {
-            left.add(reason.tag() + " " + message.copy().qos());
+        public void reassign(OutboundPublish message, DropReason reason, long now) {
+            left.add(reason.tag() + " " + message.recipient().qos());
             leftMessages.add(message);
         }
 
         @Override
         public void dropped(OutboundPublish message, DropReason reason) {
-            counted.merge(reason.tag() + " " + message.copy().qos(), 1, Integer::sum);
+            counted.merge(reason.tag() + " " + message.recipient().qos(), 1, Integer::sum);
         }
     };
     private final BackpressureBudget staging = new BackpressureBudget(MAX_BYTES);
@@ -81,7 +81,7 @@ class ClientDeliveriesTest {
                         WINDOW,
                         MAX_BYTES,
                         false,
-                        Optional.of(new DeliveryBounds.Kept(queue, handing)),
+                        Optional.of(new DeliveryBounds.Persistent(queue, handing)),
                         UserPropertyNames.DEFAULT),
                 staging,
                 firstToken);
@@ -121,7 +121,7 @@ class ClientDeliveriesTest {
     }
 
     @Test
-    void shouldNotWaitForWhatExpiredUnacknowledgedWhileItsClientWasAway() {
+    void shouldNotWaitForWhatExpiredUnacknowledgedWhileItsClientWasOffline() {
         deliveries.connected("c", ANY_SIZE, 0);
         List.of(message(1, 10), message(2, 10), message(1, 30)).forEach(each -> deliveries.offer(each, 0));
         List.copyOf(sent).forEach(token -> deliveries.written("c", 1, token, 0));
@@ -134,7 +134,7 @@ class ClientDeliveriesTest {
     }
 
     @Test
-    void shouldKnowOnlyOfItsOwnCopiesThatTheyWereNotWritten() {
+    void shouldKnowOnlyOfItsOwnDeliveriesThatTheyWereNotWritten() {
         ClientDeliveries later = keeping(10, 100, 1_000);
         later.connected("c", ANY_SIZE, 0);
         List.of(2, 2, 1).forEach(qos -> later.offer(message(qos, Long.MAX_VALUE), 0));
@@ -172,7 +172,7 @@ class ClientDeliveriesTest {
     void shouldLeaveToOtherMembersWhatTheBrokerDoesNotTake() {
         deliveries.connected("c", ANY_SIZE, 0);
         deliveries.offer(shared(1), 0);
-        deliveries.notTaken("c", 1, 1, 0);
+        deliveries.rejected("c", 1, 1, 0);
         assertThat(left).containsExactly("not_subscribed 1");
         assertThat(counted).isEmpty();
     }
@@ -212,7 +212,7 @@ class ClientDeliveriesTest {
         assertThat(counted).isEqualTo(Map.of("client_queue_full 1", 7, "delivered 1", 13));
     }
 
-    private ClientDeliveries discardingOldest(Optional<DeliveryBounds.Kept> kept) {
+    private ClientDeliveries discardingOldest(Optional<DeliveryBounds.Persistent> kept) {
         return new ClientDeliveries(
                 output,
                 new DeliveryBounds(WINDOW, MAX_BYTES, true, kept, UserPropertyNames.DEFAULT),
@@ -240,10 +240,10 @@ class ClientDeliveriesTest {
 
     @Test
     void shouldLetTheBrokerGiveUpWhatItKeepsLongest() {
-        ClientDeliveries oldest = discardingOldest(Optional.of(new DeliveryBounds.Kept(4, 100)));
+        ClientDeliveries oldest = discardingOldest(Optional.of(new DeliveryBounds.Persistent(4, 100)));
         for (int token = 1; token <= 9; token++) {
             oldest.offer(message(1, Long.MAX_VALUE, token), 0);
-            oldest.taken("c", token, 0);
+            oldest.enqueued("c", token, 0);
         }
         assertThat(sent).hasSize(9);
         assertThat(counted).isEqualTo(Map.of("broker_queue 1", 5));
@@ -251,7 +251,7 @@ class ClientDeliveriesTest {
         oldest.written("c", 1, 6, 0);
         for (int token = 10; token <= 14; token++) {
             oldest.offer(message(1, Long.MAX_VALUE, token), 0);
-            oldest.taken("c", token, 0);
+            oldest.enqueued("c", token, 0);
         }
         assertThat(counted).as("not before it is sure").isEqualTo(Map.of("broker_queue 1", 5));
         oldest.sessionEnded("c", 0);
@@ -260,13 +260,13 @@ class ClientDeliveriesTest {
 
     @Test
     void shouldGiveUpNewOnesWhereTheBrokerHasTooManyBytes() {
-        ClientDeliveries oldest = discardingOldest(Optional.of(new DeliveryBounds.Kept(100, 4)));
+        ClientDeliveries oldest = discardingOldest(Optional.of(new DeliveryBounds.Persistent(100, 4)));
         for (int offset = 0; offset < 13; offset++) {
             oldest.offer(message(1, Long.MAX_VALUE, offset), 0);
         }
         assertThat(counted).isEqualTo(Map.of("client_queue_full 1", 3));
         for (long token = 1; token <= 10; token++) {
-            oldest.taken("c", token, 0);
+            oldest.enqueued("c", token, 0);
         }
         oldest.offer(message(1, Long.MAX_VALUE, 13), 0);
         assertThat(counted).isEqualTo(Map.of("client_queue_full 1", 4));
@@ -276,7 +276,7 @@ class ClientDeliveriesTest {
     }
 
     @Test
-    void shouldLeaveRoomToOthersHoweverManyDoNotRead() {
+    void shouldLeaveCapacityToOthersHoweverManyDoNotRead() {
         for (ClientDeliveries each : List.of(deliveries, discardingOldest(Optional.empty()))) {
             counted.clear();
             for (String stalled : List.of("1", "2", "3", "4", "5")) {
@@ -307,7 +307,7 @@ class ClientDeliveriesTest {
     }
 
     @Test
-    void shouldSayNothingOfClientsThatAreAway() {
+    void shouldNotReportClientsThatAreOffline() {
         offer(30, 1);
         assertThat(overflowed).isEmpty();
     }
@@ -343,7 +343,7 @@ class ClientDeliveriesTest {
     }
 
     @Test
-    void shouldTellWhatExpiredWithTheBrokerFromWhatItHadNoRoomFor() {
+    void shouldDistinguishExpiryInTheBrokerFromQueueOverflow() {
         deliveries.connected("c", ANY_SIZE, 0);
         deliveries.offer(message(1, 20), 0);
         offer(2, 1);
@@ -393,11 +393,11 @@ class ClientDeliveriesTest {
     }
 
     @Test
-    void shouldMakeRoomOfWhatExpiredWhileItsClientSlept() {
+    void shouldEvictWhatExpiredWhileItsClientWasOffline() {
         ClientDeliveries kept = keeping(3, 100, 0);
         for (int token = 1; token <= 3; token++) {
             kept.offer(message(1, 1_000), 0);
-            kept.taken("c", token, 0);
+            kept.enqueued("c", token, 0);
         }
         kept.offer(message(1, Long.MAX_VALUE), 600_000);
         assertThat(counted).as("the broker may still have it").isEqualTo(Map.of("client_queue_full 1", 1));
@@ -407,7 +407,7 @@ class ClientDeliveriesTest {
     }
 
     @Test
-    void shouldMakeRoomOfWhatExpiredHere() {
+    void shouldEvictWhatExpiredInTheBuffer() {
         for (int i = 0; i < 20; i++) {
             deliveries.offer(message(1, 1_000), 0);
         }
@@ -417,32 +417,32 @@ class ClientDeliveriesTest {
     }
 
     @Test
-    void shouldHandOverTheOneBeyondTheWindowHoweverLongItsTurnTakes() {
+    void shouldSendTheProbeHoweverLateItIsScheduled() {
         ClientDeliveries kept = keeping(1, 1, 0);
         kept.connected("c", ANY_SIZE, 0);
         kept.offer(message(1, Long.MAX_VALUE), 0);
-        kept.taken("c", 1, 0);
+        kept.enqueued("c", 1, 0);
         kept.tick(5_000);
         kept.offer(to("d"), 5_000);
         kept.offer(message(1, Long.MAX_VALUE), 5_000);
         kept.tick(10_000);
         assertThat(sent).hasSize(2);
-        kept.taken("d", sent.get(1), 10_000);
+        kept.enqueued("d", sent.get(1), 10_000);
         assertThat(sent).hasSize(3);
     }
 
     @Test
-    void shouldKnowWhoIsAwayUntilTheSessionEnds() {
+    void shouldKnowWhoIsOfflineUntilTheSessionEnds() {
         deliveries.connected("c", ANY_SIZE, 0);
-        assertThat(deliveries.away()).isEmpty();
+        assertThat(deliveries.offlineClients()).isEmpty();
         deliveries.disconnected("c");
-        assertThat(deliveries.away()).containsExactly("c");
+        assertThat(deliveries.offlineClients()).containsExactly("c");
         deliveries.sessionEnded("c", 0);
-        assertThat(deliveries.away()).isEmpty();
+        assertThat(deliveries.offlineClients()).isEmpty();
     }
 
     @Test
-    void shouldLetNothingOfASessionThatIsKeptWaitHere() {
+    void shouldLetNothingOfAPersistentSessionWaitHere() {
         ClientDeliveries kept = keeping();
         for (int i = 0; i < 20; i++) {
             kept.offer(message(1, Long.MAX_VALUE), 0);
@@ -467,66 +467,66 @@ class ClientDeliveriesTest {
         assertThat(sent).containsExactly(1L, 2L);
         assertThat(kept.waitingBytes()).isEqualTo(400);
         assertThat(counted).as("what waits counts as what the broker has").isEqualTo(Map.of("client_queue_full 1", 4));
-        assertThat(kept.behind()).isEqualTo(Map.of("c", 10L));
-        kept.taken("c", 2, 0);
-        assertThat(kept.behind()).isEqualTo(Map.of("c", 10L));
-        kept.taken("c", 1, 0);
-        assertThat(kept.behind()).isEqualTo(Map.of("c", 12L));
+        assertThat(kept.lagging()).isEqualTo(Map.of("c", 10L));
+        kept.enqueued("c", 2, 0);
+        assertThat(kept.lagging()).isEqualTo(Map.of("c", 10L));
+        kept.enqueued("c", 1, 0);
+        assertThat(kept.lagging()).isEqualTo(Map.of("c", 12L));
         assertThat(sent).containsExactly(1L, 2L, 3L, 4L);
         kept.acknowledged("c", 3, 0);
-        assertThat(kept.behind()).as("it came before the answer").isEqualTo(Map.of("c", 13L));
-        kept.notTaken("c", 1, 4, 0);
-        kept.taken("c", 5, 0);
-        kept.taken("c", 6, 0);
-        assertThat(kept.behind()).isEmpty();
+        assertThat(kept.lagging()).as("it came before the answer").isEqualTo(Map.of("c", 13L));
+        kept.rejected("c", 1, 4, 0);
+        kept.enqueued("c", 5, 0);
+        kept.enqueued("c", 6, 0);
+        assertThat(kept.lagging()).isEmpty();
         kept.offer(message(1, Long.MAX_VALUE, OutboundPublish.NOT_READ), 0);
         assertThat(sent).hasSize(7);
-        assertThat(kept.behind()).as("what is not in Kafka holds nothing up").isEmpty();
+        assertThat(kept.lagging()).as("what is not in Kafka holds nothing up").isEmpty();
         kept.sessionEnded("c", 0);
-        assertThat(kept.behind()).isEmpty();
-        assertThat(staging.room()).isDone();
+        assertThat(kept.lagging()).isEmpty();
+        assertThat(staging.capacity()).isDone();
     }
 
     @Test
-    void shouldWaitForRoomWhereMuchWaitsForTheBroker() {
+    void shouldWaitForCapacityWhereMuchWaitsForTheBroker() {
         ClientDeliveries kept = keeping(100, 1, 0);
         for (int i = 0; i < 10; i++) {
             kept.offer(message(1, Long.MAX_VALUE), 0);
             kept.offer(to("d"), 0);
         }
-        CompletableFuture<Void> room = staging.room();
+        CompletableFuture<Void> room = staging.capacity();
         assertThat(room).isNotDone();
         for (int taken = 0; taken < 8; taken++) {
-            kept.taken(given.get(taken).copy().client(), sent.get(taken), 0);
+            kept.enqueued(given.get(taken).recipient().client(), sent.get(taken), 0);
         }
         assertThat(room).isNotDone();
-        kept.taken(given.get(8).copy().client(), sent.get(8), 0);
+        kept.enqueued(given.get(8).recipient().client(), sent.get(8), 0);
         assertThat(room).isDone();
     }
 
     private static OutboundPublish to(String client) {
         OutboundPublish message = message(1, Long.MAX_VALUE);
-        return message.to(
-                new Recipient(client, 1, List.of(), List.of(), message.copy().via()));
+        return message.to(new Recipient(
+                client, 1, List.of(), List.of(), message.recipient().via()));
     }
 
     @Test
-    void shouldHandOutNothingMoreAtTheEndAndWaitForWhatIsUnderWay() {
+    void shouldDeliverNothingMoreAtTheEndAndWaitForWhatIsInFlight() {
         ClientDeliveries kept = keeping(100, 2, 0);
         for (int offset = 0; offset < 5; offset++) {
             kept.offer(message(1, Long.MAX_VALUE, offset), 0);
         }
         CompletableFuture<Void> end = kept.end();
-        kept.taken("c", 1, 0);
+        kept.enqueued("c", 1, 0);
         assertThat(end).isNotDone();
-        kept.taken("c", 2, 0);
+        kept.enqueued("c", 2, 0);
         assertThat(end).isDone();
         assertThat(sent).hasSize(2);
-        assertThat(kept.behind()).isEqualTo(Map.of("c", 2L));
+        assertThat(kept.lagging()).isEqualTo(Map.of("c", 2L));
     }
 
     @Test
-    void shouldFindOutThatTheBrokerHadNoRoomForAnyOfIt() {
+    void shouldFindOutThatTheBrokerHadNoCapacityForAnyOfIt() {
         ClientDeliveries kept = keeping();
         kept.connected("c", ANY_SIZE, 0);
         for (int i = 0; i < 2 * WINDOW; i++) {
@@ -545,7 +545,7 @@ class ClientDeliveriesTest {
     }
 
     @Test
-    void shouldBoundTheBytesOfASessionThatIsKept() {
+    void shouldBoundTheBytesOfAPersistentSession() {
         ClientDeliveries kept = keeping(1_000, 1_000, 40);
         for (int i = 0; i < 20; i++) {
             kept.offer(message(1, Long.MAX_VALUE), 0);
@@ -574,12 +574,12 @@ class ClientDeliveriesTest {
         deliveries.connected("c", ANY_SIZE, 0);
         deliveries.offer(message(1, 10), 10);
         offer(1, 1);
-        deliveries.notTaken("c", 1, sent.get(0), 0);
+        deliveries.rejected("c", 1, sent.get(0), 0);
         assertThat(counted).isEqualTo(Map.of("packet_too_large 1", 1, "expired 1", 1, "not_subscribed 1", 1));
     }
 
     @Test
-    void shouldMakeRoomForTheNextWhenAnotherExtensionPreventsOne() {
+    void shouldFreeCapacityForTheNextWhenAnotherExtensionPreventsOne() {
         deliveries.connected("c", ANY_SIZE, 0);
         while (deliveries.backlog("c").waiting() == 0) {
             offer(1, 1);
@@ -597,7 +597,7 @@ class ClientDeliveriesTest {
         balance(deliveries);
         balance(keeping(2 * WINDOW, 2, 0));
         balance(discardingOldest(Optional.empty()));
-        balance(discardingOldest(Optional.of(new DeliveryBounds.Kept(2 * WINDOW, 2))));
+        balance(discardingOldest(Optional.of(new DeliveryBounds.Persistent(2 * WINDOW, 2))));
     }
 
     private void balance(ClientDeliveries deliveries) {
@@ -613,10 +613,10 @@ class ClientDeliveriesTest {
                     case 0 -> deliveries.connected("c", ANY_SIZE, now);
                     case 1 -> deliveries.written("c", qos, token, now);
                     case 2 -> deliveries.acknowledged("c", token, now);
-                    case 3 -> deliveries.notTaken("c", qos, token, now);
+                    case 3 -> deliveries.rejected("c", qos, token, now);
                     case 4 -> deliveries.tick(now);
                     case 6 -> deliveries.prevented("c", token, now);
-                    case 7 -> deliveries.taken("c", token, now);
+                    case 7 -> deliveries.enqueued("c", token, now);
                     case 5 -> {
                         if (random.nextInt(50) == 0) {
                             deliveries.sessionEnded("c", 0);
@@ -636,7 +636,7 @@ class ClientDeliveriesTest {
                     .as("seed " + seed)
                     .isEqualTo(offered);
             assertThat(deliveries.waitingBytes()).isZero();
-            assertThat(deliveries.behind()).isEmpty();
+            assertThat(deliveries.lagging()).isEmpty();
         }
     }
 }

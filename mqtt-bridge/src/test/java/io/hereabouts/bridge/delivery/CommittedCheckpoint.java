@@ -18,6 +18,6 @@ public final class CommittedCheckpoint {
     }
 
     public boolean isHad(String client, long at) {
-        return checkpoint.isHad(client, at);
+        return checkpoint.hasProcessed(client, at);
     }
 }

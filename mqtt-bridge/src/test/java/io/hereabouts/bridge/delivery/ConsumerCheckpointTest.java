@@ -12,26 +12,26 @@ class ConsumerCheckpointTest {
     private static final String MARKS = "1.0.5 1.1.zz";
 
     @Test
-    void shouldGiveOnlyThoseWhoAreBehindWhatTheyLack() {
+    void shouldGiveOnlyLaggingClientsWhatTheyLack() {
         ConsumerCheckpoint written = new ConsumerCheckpoint(100, MARKS).with(900, Map.of("slow", 120L, "slower", 100L));
 
         ConsumerCheckpoint read = ConsumerCheckpoint.parse(100, written.text());
 
         assertThat(read).isEqualTo(written);
-        assertThat(read.marks()).isEqualTo(MARKS);
-        assertThat(read.isHad("slow", 119)).isTrue();
-        assertThat(read.isHad("slow", 120)).isFalse();
-        assertThat(read.isHad("slower", 100)).isFalse();
-        assertThat(read.isHad("another", 899)).isTrue();
-        assertThat(read.isHad("another", 900)).isFalse();
+        assertThat(read.watermarks()).isEqualTo(MARKS);
+        assertThat(read.hasProcessed("slow", 119)).isTrue();
+        assertThat(read.hasProcessed("slow", 120)).isFalse();
+        assertThat(read.hasProcessed("slower", 100)).isFalse();
+        assertThat(read.hasProcessed("another", 899)).isTrue();
+        assertThat(read.hasProcessed("another", 900)).isFalse();
     }
 
     @Test
-    void shouldRepeatNothingToClientsWhereOnlyAGroupHoldsTheOffsetBack() {
+    void shouldSendNoDuplicatesToClientsWhereOnlyAGroupHoldsTheOffsetBack() {
         ConsumerCheckpoint read = ConsumerCheckpoint.parse(
                 100, new ConsumerCheckpoint(100, MARKS).with(900, Map.of()).text());
-        assertThat(read.isHad("anybody", 899)).isTrue();
-        assertThat(read.isHad("anybody", 900)).isFalse();
+        assertThat(read.hasProcessed("anybody", 899)).isTrue();
+        assertThat(read.hasProcessed("anybody", 900)).isFalse();
     }
 
     @Test
@@ -39,12 +39,12 @@ class ConsumerCheckpointTest {
         ConsumerCheckpoint read = ConsumerCheckpoint.parse(100, MARKS);
         assertThat(read).isEqualTo(new ConsumerCheckpoint(100, MARKS));
         assertThat(read.text()).isEqualTo(MARKS);
-        assertThat(read.isHad("anybody", 100)).isFalse();
-        assertThat(ConsumerCheckpoint.parse(100, "").marks()).isEmpty();
+        assertThat(read.hasProcessed("anybody", 100)).isFalse();
+        assertThat(ConsumerCheckpoint.parse(100, "").watermarks()).isEmpty();
     }
 
     @Test
-    void shouldSayLessOfAllWhereThoseWhoAreBehindAreTooMany() {
+    void shouldCheckpointEarlierWhereLaggingClientsAreTooMany() {
         Map<String, Long> behind = new HashMap<>();
         for (int i = 0; i < 10_000; i++) {
             behind.put("client " + i, 1_000L + i);
@@ -53,10 +53,11 @@ class ConsumerCheckpointTest {
 
         assertThat(point.text().length()).isBetween(ConsumerCheckpoint.MAX_CHARS / 2, ConsumerCheckpoint.MAX_CHARS);
         ConsumerCheckpoint read = ConsumerCheckpoint.parse(1_000, point.text());
-        behind.forEach((client, at) ->
-                assertThat(read.isHad(client, at)).as("%s lacks %s", client, at).isFalse());
-        assertThat(read.isHad("another", read.read() - 1)).isTrue();
-        assertThat(read.isHad("another", read.read())).isFalse();
+        behind.forEach((client, at) -> assertThat(read.hasProcessed(client, at))
+                .as("%s lacks %s", client, at)
+                .isFalse());
+        assertThat(read.hasProcessed("another", read.read() - 1)).isTrue();
+        assertThat(read.hasProcessed("another", read.read())).isFalse();
         assertThat(read.read()).isGreaterThan(1_100);
     }
 
@@ -64,9 +65,9 @@ class ConsumerCheckpointTest {
     void shouldNotTakeNewRecordsForOldOnesWhereKafkaHasLostSome() {
         ConsumerCheckpoint point = new ConsumerCheckpoint(100, MARKS).with(900, Map.of("slow", 120L));
         assertThat(point.before(900)).isEqualTo(point);
-        assertThat(point.before(500).isHad("another", 500)).isFalse();
-        assertThat(point.before(500).isHad("another", 499)).isTrue();
-        assertThat(point.before(50).isHad("another", 100)).isFalse();
+        assertThat(point.before(500).hasProcessed("another", 500)).isFalse();
+        assertThat(point.before(500).hasProcessed("another", 499)).isTrue();
+        assertThat(point.before(50).hasProcessed("another", 100)).isFalse();
     }
 
     @Test

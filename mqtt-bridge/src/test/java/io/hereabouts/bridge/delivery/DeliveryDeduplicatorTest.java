@@ -10,13 +10,13 @@ class DeliveryDeduplicatorTest {
     private final DeliveryDeduplicator seen = new DeliveryDeduplicator();
 
     @Test
-    void shouldGoOnFromItsMarks() {
+    void shouldResumeFromItsWatermarks() {
         seen.isNew(1, 0, 5);
         seen.isNew(1, 63, 1L << 40);
         seen.isNew(2, 0, 7);
 
         DeliveryDeduplicator next = new DeliveryDeduplicator();
-        next.remember(seen.marks());
+        next.restore(seen.watermarks());
 
         assertThat(next.isNew(1, 0, 5)).isFalse();
         assertThat(next.isNew(1, 0, 6)).isTrue();
@@ -30,17 +30,17 @@ class DeliveryDeduplicatorTest {
         for (int partition = 0; partition < 256; partition++) {
             seen.isNew(3, partition, 2_000_000_000L);
         }
-        assertThat(seen.marks()).isNotEmpty().hasSizeLessThan(4_096);
+        assertThat(seen.watermarks()).isNotEmpty().hasSizeLessThan(4_096);
         for (int partition = 256; partition < 1_024; partition++) {
             seen.isNew(3, partition, 2_000_000_000L);
         }
-        assertThat(seen.marks()).isEmpty();
-        new DeliveryDeduplicator().remember("");
+        assertThat(seen.watermarks()).isEmpty();
+        new DeliveryDeduplicator().restore("");
     }
 
     @Test
-    void shouldRefuseMarksThatItDidNotWrite() {
-        assertThatThrownBy(() -> seen.remember("1.2")).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> seen.remember("1.2.!")).isInstanceOf(IllegalArgumentException.class);
+    void shouldRefuseWatermarksThatItDidNotWrite() {
+        assertThatThrownBy(() -> seen.restore("1.2")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> seen.restore("1.2.!")).isInstanceOf(IllegalArgumentException.class);
     }
 }

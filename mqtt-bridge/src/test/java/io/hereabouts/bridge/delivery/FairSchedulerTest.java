@@ -27,14 +27,16 @@ class FairSchedulerTest {
                 @Override
                 public void send(OutboundPublish message, long token) {
                     sent.add(new Sent(
-                            message.copy().client(), token, message.origin().offset()));
+                            message.recipient().client(),
+                            token,
+                            message.origin().offset()));
                 }
             },
             new DeliveryBounds(
                     1,
                     1_000_000,
                     false,
-                    Optional.of(new DeliveryBounds.Kept(CROWD, HANDING)),
+                    Optional.of(new DeliveryBounds.Persistent(CROWD, HANDING)),
                     UserPropertyNames.DEFAULT),
             new BackpressureBudget(1_000_000),
             0);
@@ -61,7 +63,7 @@ class FairSchedulerTest {
 
     private void brokerTakes(int count) {
         for (int i = 0; i < count; i++) {
-            deliveries.taken(sent.get(i).client(), sent.get(i).token(), 0);
+            deliveries.enqueued(sent.get(i).client(), sent.get(i).token(), 0);
         }
     }
 
@@ -102,7 +104,7 @@ class FairSchedulerTest {
     }
 
     @Test
-    void shouldGoOnWhenThoseWhoseCopiesTheBrokerIsTakingAreGone() {
+    void shouldGoOnWhenThoseWhoseDeliveriesAreBeingEnqueuedAreGone() {
         publish(1, crowd());
         for (Sent each : List.copyOf(sent)) {
             deliveries.sessionEnded(each.client(), 0);

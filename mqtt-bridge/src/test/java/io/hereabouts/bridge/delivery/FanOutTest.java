@@ -236,7 +236,7 @@ class FanOutTest {
     }
 
     @Test
-    void shouldKnowRepeatsByTheirSource() {
+    void shouldDetectDuplicatesByTheirSource() {
         DeliveryDeduplicator seen = new DeliveryDeduplicator();
         assertThat(seen.isNew(1, 0, 5)).isTrue();
         assertThat(seen.isNew(1, 0, 5)).isFalse();

@@ -11,7 +11,7 @@ public class SilentOutput implements ClientDeliveries.Output {
     public void send(OutboundPublish message, long token) {}
 
     @Override
-    public void handedOver(OutboundPublish message, long now) {}
+    public void transmitted(OutboundPublish message, long now) {}
 
     @Override
     public void delivered(int qos) {}
@@ -20,7 +20,7 @@ public class SilentOutput implements ClientDeliveries.Output {
     public void dropped(OutboundPublish message, DropReason reason) {}
 
     @Override
-    public void left(OutboundPublish message, DropReason reason, long now) {}
+    public void reassign(OutboundPublish message, DropReason reason, long now) {}
 
     @Override
     public void overflowed(String client) {}

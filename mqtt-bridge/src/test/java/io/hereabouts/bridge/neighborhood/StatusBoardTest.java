@@ -28,7 +28,7 @@ class StatusBoardTest {
                     told.add(client + " " + topic + " " + id + " " + new String(json, StandardCharsets.UTF_8)));
 
     @Test
-    void shouldTellWhoWantsHowItsNeighborhoodsAre() {
+    void shouldSendSubscribersTheStatusOfTheirNeighborhoods() {
         board.resolved(status(3, 7));
         serve("c", "air", "here");
         serve("d", "air", "here");
@@ -44,7 +44,7 @@ class StatusBoardTest {
     }
 
     @Test
-    void shouldTellWhoSubscribesLater() {
+    void shouldNotifyLaterSubscribers() {
         want("c", ALL);
         board.resolved(status(0, 7));
         assertThat(told).isEmpty();
@@ -55,7 +55,7 @@ class StatusBoardTest {
     }
 
     @Test
-    void shouldTellWhatChangesOnceForEachNameAndNothingTwice() {
+    void shouldSendWhatChangesOnceForEachNameAndNothingTwice() {
         want("c", ALL);
         board.resolved(status(3, 7));
         serve("c", "air", "here");
@@ -100,12 +100,12 @@ class StatusBoardTest {
     }
 
     @Test
-    void shouldTellNobodyWhoDoesNotWantOrHasNoSuchNeighborhood() {
+    void shouldNotifyNobodyWhoDoesNotWantOrHasNoSuchNeighborhood() {
         serve("c", "air", "here");
         want("c", ALL);
         want("d", ALL);
         board.changed(new Status(SAME_HANDLE, 1, 8, List.of(), ""));
-        board.unwant("c", ALL.value());
+        board.unsubscribe("c", ALL.value());
         board.changed(status(1, 8));
         want("c", TopicFilter.parse("$hereabouts/neighborhoods/here"));
         told.clear();
@@ -147,16 +147,16 @@ class StatusBoardTest {
             want("c", TopicFilter.parse("$hereabouts/neighborhoods/" + i));
         }
 
-        assertThat(board.want("c", ALL)).isFalse();
-        assertThat(board.want("c", TopicFilter.parse("$hereabouts/neighborhoods/0")))
+        assertThat(board.subscribe("c", ALL)).isFalse();
+        assertThat(board.subscribe("c", TopicFilter.parse("$hereabouts/neighborhoods/0")))
                 .isTrue();
-        assertThat(board.want("d", ALL)).isTrue();
+        assertThat(board.subscribe("d", ALL)).isTrue();
         board.changed(status(2, 8));
         assertThat(told).isEmpty();
     }
 
     private void want(String client, TopicFilter filter) {
-        assertThat(board.want(client, filter)).isTrue();
+        assertThat(board.subscribe(client, filter)).isTrue();
         board.stored(client, filter);
     }
 

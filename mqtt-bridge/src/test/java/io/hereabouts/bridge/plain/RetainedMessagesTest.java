@@ -14,7 +14,7 @@ class RetainedMessagesTest {
     private final RetainedMessages messages = new RetainedMessages(1_000);
 
     @Test
-    void shouldDoubtATopicUntilTheBrokerHasWhatKafkaSaidLast() {
+    void shouldLeaveATopicUnsettledUntilTheBrokerHasTheLatestRecord() {
         Retained first = RetainedRecord.kept("t", "", 1);
         messages.put(first, 0);
         assertThat(messages.due(QUIET - 1)).as("may still be written").isEmpty();
@@ -50,9 +50,11 @@ class RetainedMessagesTest {
         messages.put(expires, 0);
         assertThat(messages.bytes()).as("replaced").isEqualTo(one);
         int rest = Math.toIntExact(1_000 - one - Retained.bytes(RetainedMessages.key("u"), 0));
-        assertThat(messages.hasRoom("u", rest)).isTrue();
-        assertThat(messages.hasRoom("u", rest + 1)).isFalse();
-        assertThat(messages.hasRoom("t", rest + 1)).as("in place of the other").isTrue();
+        assertThat(messages.hasCapacity("u", rest)).isTrue();
+        assertThat(messages.hasCapacity("u", rest + 1)).isFalse();
+        assertThat(messages.hasCapacity("t", rest + 1))
+                .as("in place of the other")
+                .isTrue();
 
         long expired = expires.expiresAt();
         assertThat(messages.get("t", expired - 1)).isPresent();

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.bridge.config.BridgedTopics;
+import io.hereabouts.bridge.publish.PublishRules.Accept;
 import io.hereabouts.bridge.publish.PublishRules.Facts;
 import io.hereabouts.bridge.publish.PublishRules.Reason;
 import io.hereabouts.bridge.publish.PublishRules.Refuse;
-import io.hereabouts.bridge.publish.PublishRules.Take;
 import io.hereabouts.model.entity.EntityId;
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,23 +32,23 @@ class PublishRulesTest {
     @Test
     void shouldTakeWhatIsInOrder() {
         assertThat(decide(new Case(new Facts("a", 1, false, 100, 0, List.of("road/1")), true, false)))
-                .isEqualTo(new Take(EntityId.of("road/1")));
+                .isEqualTo(new Accept(EntityId.of("road/1")));
     }
 
     @Test
     void shouldTakeWhatFitsIntoARecord() {
         assertThat(decide(new Case(new Facts("a", 1, false, 100, 1_999_900, List.of("road/1")), true, false)))
-                .isEqualTo(new Take(EntityId.of("road/1")));
+                .isEqualTo(new Accept(EntityId.of("road/1")));
     }
 
     @Test
-    void shouldTakeQos2WhileKafkaIsAway() {
+    void shouldTakeQos2WhileKafkaIsDown() {
         assertThat(decide(new Case(new Facts("a", 2, false, 1, 0, List.of("road/1")), true, true)))
-                .isEqualTo(new Take(EntityId.of("road/1")));
+                .isEqualTo(new Accept(EntityId.of("road/1")));
     }
 
     @Test
-    void shouldCarryMessagesWithoutEntityUnlessTheyAreTooLargeOrKafkaIsAway() {
+    void shouldBridgeMessagesWithoutEntityUnlessTheyAreTooLargeOrKafkaIsDown() {
         assertThat(rules(false).checkBridged(new Facts("a", 1, false, 100, 1_999_900, List.of())))
                 .isEmpty();
         assertThat(rules(true).checkBridged(new Facts("a", 0, false, 1, 0, List.of())))

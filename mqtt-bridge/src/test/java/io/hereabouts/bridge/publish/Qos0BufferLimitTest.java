@@ -13,7 +13,7 @@ class Qos0BufferLimitTest {
     private final List<CompletableFuture<Void>> writes = new ArrayList<>();
 
     @Test
-    void shouldNotWriteWhatFindsNoRoomAndHaveRoomAgainWhenAWriteEnds() {
+    void shouldNotWriteWhatFindsNoCapacityAndHaveCapacityAgainWhenAWriteEnds() {
         assertThat(in(60)).isNotDone();
         assertThat(in(60)).isCompletedExceptionally();
         assertThat(in(40)).isNotDone();
@@ -27,7 +27,7 @@ class Qos0BufferLimitTest {
     }
 
     private CompletableFuture<Void> in(int size) {
-        return room.in(size, () -> {
+        return room.reserve(size, () -> {
             CompletableFuture<Void> write = new CompletableFuture<>();
             writes.add(write);
             return write;

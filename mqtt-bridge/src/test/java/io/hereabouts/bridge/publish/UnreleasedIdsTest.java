@@ -33,7 +33,7 @@ class UnreleasedIdsTest {
     }
 
     @Test
-    void shouldMakeRoomWhenNobodyReleases() throws Exception {
+    void shouldEvictWhenNobodyReleases() throws Exception {
         try (UnreleasedIds ids = UnreleasedIds.open(folder)) {
             String first = take(ids, "first", 1, "x");
             for (int i = 0; i < UnreleasedIds.SLOTS; i++) {
@@ -48,7 +48,7 @@ class UnreleasedIdsTest {
     }
 
     @Test
-    void shouldTakeRoomOnlyForWhatIsUnderWay() throws Exception {
+    void shouldUseCapacityOnlyForWhatIsInFlight() throws Exception {
         try (UnreleasedIds ids = UnreleasedIds.open(folder)) {
             for (int packetId = 1; packetId <= 1_000; packetId++) {
                 take(ids, "a", packetId, "x");

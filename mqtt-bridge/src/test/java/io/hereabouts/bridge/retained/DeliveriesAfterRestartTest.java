@@ -69,7 +69,7 @@ class DeliveriesAfterRestartTest {
                 new SilentOutput() {
                     @Override
                     public void send(OutboundPublish message, long token) {
-                        sent.add(message.copy().client() + (message.retained() ? " retained" : ""));
+                        sent.add(message.recipient().client() + (message.retained() ? " retained" : ""));
                     }
 
                     @Override
@@ -165,7 +165,7 @@ class DeliveriesAfterRestartTest {
         Retained retained =
                 Retained.of(new RetainedKey("a", "entity"), new SourcePosition(1, START - 1), PUBLICATION, NOW);
 
-        retainedDeliveries.handOut(List.of(new RetainedCandidate(retained, Set.of(subscription), Map.of())), NOW);
+        retainedDeliveries.deliver(List.of(new RetainedCandidate(retained, Set.of(subscription), Map.of())), NOW);
 
         assertThat(sent).containsExactly("new retained");
     }

@@ -75,7 +75,7 @@ class RetainedDeliveriesTest {
     }
 
     private void handOut(Retained what, Set<Subscription> to, Map<NeighborhoodId, Long> neighborhoods) {
-        deliveries.handOut(List.of(new RetainedCandidate(what, to, neighborhoods)), 0);
+        deliveries.deliver(List.of(new RetainedCandidate(what, to, neighborhoods)), 0);
     }
 
     private void live(long offset, NeighborhoodId... neighborhoods) {
@@ -87,7 +87,7 @@ class RetainedDeliveriesTest {
     }
 
     private List<String> clients() {
-        return sent.stream().map(m -> m.copy().client()).toList();
+        return sent.stream().map(m -> m.recipient().client()).toList();
     }
 
     @Test
@@ -97,9 +97,9 @@ class RetainedDeliveriesTest {
         handOut(retained, Set.of(s), Map.of());
         assertThat(sent).singleElement().satisfies(m -> {
             assertThat(m.retain()).isTrue();
-            assertThat(m.copy().qos()).isEqualTo(1);
-            assertThat(m.copy().neighborhoodIds()).containsExactly("n");
-            assertThat(m.copy().subscriptionIdentifiers()).containsExactly(7);
+            assertThat(m.recipient().qos()).isEqualTo(1);
+            assertThat(m.recipient().neighborhoodIds()).containsExactly("n");
+            assertThat(m.recipient().subscriptionIdentifiers()).containsExactly(7);
         });
         assertThat(t.options().qos()).isZero();
     }
@@ -117,7 +117,7 @@ class RetainedDeliveriesTest {
     }
 
     @Test
-    void shouldNotRepeatWhatCameAsItWasPublishedNorGoBack() {
+    void shouldNotDuplicateALiveDeliveryNorDeliverAnOlderOne() {
         Subscription s = subscribe(subscription("s", HERE, 1, 0));
         live(10, HERE);
         handOut(retained, Set.of(s), Map.of());
@@ -149,7 +149,7 @@ class RetainedDeliveriesTest {
     }
 
     @Test
-    void shouldTellANeighborhoodsSubscriptionsButThoseThatNeverWantOrAreLater() {
+    void shouldDeliverToANeighborhoodsSubscriptionsButThoseThatNeverWantOrAreLater() {
         subscribe(subscription("s", HERE, 1, 0));
         subscribe(subscription("never", HERE, 1, 2));
         subscribe(subscription("elsewhere", THERE, 1, 0));
@@ -160,7 +160,7 @@ class RetainedDeliveriesTest {
     }
 
     @Test
-    void shouldTellAgainOfAnEntityThatLeftAndCameBack() {
+    void shouldDeliverAgainForAnEntityThatLeftAndCameBack() {
         subscribe(subscription("s", HERE, 1, 0));
         live(10, HERE, THERE);
         handOut(retained, Set.of(), Map.of(HERE, 9L));

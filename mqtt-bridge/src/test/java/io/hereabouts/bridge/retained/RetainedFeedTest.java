@@ -77,7 +77,7 @@ class RetainedFeedTest {
     }
 
     @Test
-    void shouldHandOutWhatMatchesTopicFilterAndNeighborhood() {
+    void shouldDeliverWhatMatchesTopicFilterAndNeighborhood() {
         retain(kept("a/1", "in", 3));
         retain(kept("a/2", "in", 2));
         retain(kept("b", "in", 4));
@@ -99,7 +99,7 @@ class RetainedFeedTest {
     }
 
     @Test
-    void shouldHandOutWhatComesToBeRetainedWithinTheTimeOfGraceOnly() {
+    void shouldDeliverWhatComesToBeRetainedWithinTheGracePeriodOnly() {
         retain(kept("z", "z", 1));
         subscribed(S, 1);
         retain(kept("a/1", "in", 3));
@@ -111,7 +111,7 @@ class RetainedFeedTest {
     }
 
     @Test
-    void shouldHandOutOnlyTheLastOfAKeyButNotWaitForIt() {
+    void shouldDeliverOnlyTheLastOfAKeyButNotWaitForIt() {
         retain(kept("a/1", "in", 1));
         subscribed(S, 1);
         for (int offset = 2; offset < 10; offset++) {
@@ -128,7 +128,7 @@ class RetainedFeedTest {
     }
 
     @Test
-    void shouldHandOutNothingThatWasClearedOrHasExpired() {
+    void shouldDeliverNothingThatWasClearedOrHasExpired() {
         retain(kept("a/1", "in", 1));
         retain(kept("a/2", "in", 2, -1L));
         subscribed(S, 1);
@@ -139,7 +139,7 @@ class RetainedFeedTest {
     }
 
     @Test
-    void shouldTellANeighborhoodWhatCameIntoIt() {
+    void shouldDeliverToANeighborhoodWhatEnteredIt() {
         retain(kept("a/1", "new", 1));
         subscribed(S, 7);
         due(9);
@@ -161,11 +161,11 @@ class RetainedFeedTest {
     void shouldWaitWithNewSubscriptionsUntilSomethingIsRetained() {
         feed.subscribed(new RetainedRequest(S, 1, true), 0);
         feed.subscribed(new RetainedRequest(PLAIN, 2, false), 0);
-        assertThat(feed.hasFresh()).isFalse();
+        assertThat(feed.hasPending()).isFalse();
         retain(kept("a/1", "in", 1));
-        assertThat(feed.hasFresh()).isTrue();
+        assertThat(feed.hasPending()).isTrue();
         assertThat(feed.neighborhoods()).containsExactly(HERE);
-        assertThat(feed.lastFresh()).isEqualTo(2);
+        assertThat(feed.lastPending()).isEqualTo(2);
         feed.serve(2, 0);
         assertThat(due(9)).containsExactly("1 [s]0");
     }
@@ -175,7 +175,7 @@ class RetainedFeedTest {
         feed.subscribed(new RetainedRequest(S, 1, true), 0);
         feed.tick(GRACE);
         retain(kept("a/1", "in", 1));
-        assertThat(feed.hasFresh()).isFalse();
+        assertThat(feed.hasPending()).isFalse();
         assertThat(feed.isWaiting()).isFalse();
     }
 

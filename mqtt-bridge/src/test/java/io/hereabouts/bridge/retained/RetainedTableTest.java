@@ -22,21 +22,21 @@ class RetainedTableTest {
 
     @Test
     void shouldKeepTheLastByTheOrderOfPublicationsWhateverComesLast() {
-        assertThat(table.put(kept("a", "e", 5))).isEqualTo(Change.TAKEN);
+        assertThat(table.put(kept("a", "e", 5))).isEqualTo(Change.APPLIED);
         assertThat(table.put(kept("a", "e", 4))).isEqualTo(Change.OLDER);
         assertThat(table.put(kept("a", "e", 5))).isEqualTo(Change.SAME);
         assertThat(table.clear(KEY, at(3))).isEqualTo(Change.OLDER);
-        assertThat(table.about("e")).singleElement().hasToString("a about e at " + at(5));
+        assertThat(table.ofEntity("e")).singleElement().hasToString("a about e at " + at(5));
     }
 
     @Test
     void shouldRememberAClearAgainstWhatIsOlder() {
         table.put(kept("a", "e", 5));
-        assertThat(table.clear(KEY, at(7))).isEqualTo(Change.TAKEN);
+        assertThat(table.clear(KEY, at(7))).isEqualTo(Change.APPLIED);
         assertThat(table.isEmpty()).isTrue();
         assertThat(table.put(kept("a", "e", 6))).isEqualTo(Change.OLDER);
         assertThat(table.position(KEY)).isEqualTo(at(7));
-        assertThat(table.put(kept("a", "e", 8))).isEqualTo(Change.TAKEN);
+        assertThat(table.put(kept("a", "e", 8))).isEqualTo(Change.APPLIED);
         assertThat(table.bytes()).isPositive();
         table.forget(KEY);
         assertThat(table.bytes()).isZero();
@@ -55,16 +55,16 @@ class RetainedTableTest {
     }
 
     @Test
-    void shouldHaveRoomForWhatReplacesAnotherAndNotForMore() {
+    void shouldHaveCapacityForWhatReplacesAnotherAndNotForMore() {
         RetainedTable small = new RetainedTable(Retained.bytes(KEY, 1_000));
-        assertThat(small.hasRoom(KEY, 1_000)).isTrue();
-        assertThat(small.hasRoom(KEY, 1_001)).isFalse();
+        assertThat(small.hasCapacity(KEY, 1_000)).isTrue();
+        assertThat(small.hasCapacity(KEY, 1_001)).isFalse();
         small.reserve(1);
-        assertThat(small.hasRoom(KEY, 1_000)).as("another is on its way").isFalse();
+        assertThat(small.hasCapacity(KEY, 1_000)).as("another is on its way").isFalse();
         small.reserve(-1);
         small.put(kept("a", "e", 5));
-        assertThat(small.hasRoom(KEY, 1_000)).isTrue();
-        assertThat(small.hasRoom(new RetainedKey("b", "e"), 1_000)).isFalse();
+        assertThat(small.hasCapacity(KEY, 1_000)).isTrue();
+        assertThat(small.hasCapacity(new RetainedKey("b", "e"), 1_000)).isFalse();
     }
 
     @Test
@@ -104,7 +104,7 @@ class RetainedTableTest {
                 assertThat(retained == null).isEqualTo(cleared.get(each.getKey()));
                 if (retained != null) {
                     assertThat(retained.position()).isEqualTo(at(each.getValue()));
-                    assertThat(shuffled.about(each.getKey().entity())).contains(retained);
+                    assertThat(shuffled.ofEntity(each.getKey().entity())).contains(retained);
                     bytes += Retained.bytes(retained.key(), retained.framed().length);
                 }
             }

@@ -9,7 +9,7 @@ class LruCacheTest {
     private final LruCache<String, String> entries = new LruCache<>(20, (key, value) -> key.length() + value.length());
 
     @Test
-    void shouldForgetWhatWasUsedLongestAgoWhenTheBoundIsPassed() {
+    void shouldEvictTheLeastRecentlyUsedWhenTheBoundIsPassed() {
         entries.put("a", "123456789");
         entries.put("b", "123456789");
         assertThat(entries.get("a")).isNotNull();

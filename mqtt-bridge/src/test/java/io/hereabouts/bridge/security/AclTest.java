@@ -57,7 +57,7 @@ class AclTest {
         try {
             return new SecurityFile(descriptors, new TokenFile(Path.of("/nowhere"), Clock.systemUTC()))
                     .parse(file)
-                    .rights(new Identity(client, user), Set.of(roles))
+                    .acl(new Identity(client, user), Set.of(roles))
                     .digest(user);
         } catch (SecurityFile.BadSecurityFileException e) {
             throw new IllegalStateException(e);
@@ -119,7 +119,7 @@ class AclTest {
     }
 
     @Test
-    void shouldTellPartsFromTextThatLooksLikeThem() {
+    void shouldDistinguishPartsFromTextThatLooksLikeThem() {
         assertThat(Canonical.text("a", List.of("1:b", "c").stream()))
                 .isNotEqualTo(Canonical.text("a", List.of("1:b1:c").stream()));
         assertThat(Canonical.text("a", List.of("b", "c").stream()))

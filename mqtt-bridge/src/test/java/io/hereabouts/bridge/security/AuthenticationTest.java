@@ -94,7 +94,7 @@ class AuthenticationTest {
 
     @Test
     void shouldAdmitByPassword() {
-        assertThat(admitted(password("alice", "secret")).who()).isEqualTo(new Identity("c", Optional.of("alice")));
+        assertThat(admitted(password("alice", "secret")).identity()).isEqualTo(new Identity("c", Optional.of("alice")));
         denied(password("alice", "Secret"), 0x86, "wrong password");
         denied(password("alice", ""), 0x86, "wrong password");
         denied(password("bob", "secret"), 0x86, "no such user");
@@ -111,7 +111,8 @@ class AuthenticationTest {
         Credentials nothing = new Credentials("c", Optional.empty(), Optional.empty(), Optional.empty());
         denied(Authentication.check(policy, nothing), 0x87, "no role");
         policy = parse(file + "anonymous: {roles: [guest]}\n");
-        assertThat(admitted(Authentication.check(policy, nothing)).who().user()).isEmpty();
+        assertThat(admitted(Authentication.check(policy, nothing)).identity().user())
+                .isEmpty();
         denied(
                 Authentication.check(
                         policy, new Credentials("c", Optional.empty(), Optional.of("alice"), Optional.empty())),
@@ -122,10 +123,11 @@ class AuthenticationTest {
     @Test
     void shouldAdmitByCertificate() {
         Credentials listed = new Credentials("c", Optional.of("sensor-7"), Optional.empty(), Optional.empty());
-        assertThat(admitted(Authentication.check(policy, listed)).who().user()).contains("sensor-7");
+        assertThat(admitted(Authentication.check(policy, listed)).identity().user())
+                .contains("sensor-7");
         Credentials other = new Credentials("c", Optional.of("x"), Optional.empty(), Optional.empty());
-        assertThat(((Admitted) Authentication.check(policy, other)).rights())
-                .isEqualTo(policy.rights(new Identity("c", Optional.of("x")), java.util.Set.of("guest")));
+        assertThat(((Admitted) Authentication.check(policy, other)).acl())
+                .isEqualTo(policy.acl(new Identity("c", Optional.of("x")), java.util.Set.of("guest")));
         Credentials says = new Credentials("c", Optional.of("x"), Optional.of("sensor-7"), Optional.empty());
         denied(Authentication.check(policy, says), 0x86, "the certificate is of 'x'");
     }
@@ -133,7 +135,7 @@ class AuthenticationTest {
     @Test
     void shouldAdmitByToken() {
         Admission admission = admitted(token(ISSUER.token("carol", NOW.plusSeconds(60), "driver", "unheard-of")));
-        assertThat(admission.who().user()).contains("carol");
+        assertThat(admission.identity().user()).contains("carol");
         assertThat(admission.expires()).contains(NOW.plusSeconds(90));
         denied(token(ISSUER.token("carol", NOW.plusSeconds(60), "unheard-of")), 0x87, "no role");
         denied(
@@ -220,21 +222,21 @@ class AuthenticationTest {
     @Test
     void shouldFollowTheFile() throws Exception {
         Admission admission = admitted(password("alice", "secret"));
-        assertThat(Authentication.again(policy, admission))
-                .contains(policy.rights(admission.who(), java.util.Set.of("driver")));
-        assertThat(Authentication.again(parse(file.replace(HASH, PasswordHash.of("other"))), admission))
+        assertThat(Authentication.authorize(policy, admission))
+                .contains(policy.acl(admission.identity(), java.util.Set.of("driver")));
+        assertThat(Authentication.authorize(parse(file.replace(HASH, PasswordHash.of("other"))), admission))
                 .as("another password")
                 .isEmpty();
-        assertThat(Authentication.again(parse(file.replace("alice", "malice")), admission))
+        assertThat(Authentication.authorize(parse(file.replace("alice", "malice")), admission))
                 .as("gone")
                 .isEmpty();
         Admission byToken = admitted(token(ISSUER.token("carol", NOW.plusSeconds(60), "driver")));
-        assertThat(Authentication.again(parse(file.replace(Tokens.ISSUER, "https://other")), byToken))
+        assertThat(Authentication.authorize(parse(file.replace(Tokens.ISSUER, "https://other")), byToken))
                 .as("another issuer")
                 .isEmpty();
-        assertThat(Authentication.again(parse(file.replace("a/${username}", "c/${username}")), byToken))
+        assertThat(Authentication.authorize(parse(file.replace("a/${username}", "c/${username}")), byToken))
                 .isPresent()
-                .isNotEqualTo(Authentication.again(policy, byToken));
+                .isNotEqualTo(Authentication.authorize(policy, byToken));
     }
 
     @Test
@@ -242,7 +244,7 @@ class AuthenticationTest {
         policy = parse(file.replace("jwks-file", "roles: [driver]\n  jwks-file"));
         Admission admission = admitted(token(ISSUER.token("carol", NOW.plusSeconds(60), "guest")));
         Policy next = parse(file);
-        assertThat(Authentication.again(next, admission))
-                .contains(next.rights(admission.who(), java.util.Set.of("guest")));
+        assertThat(Authentication.authorize(next, admission))
+                .contains(next.acl(admission.identity(), java.util.Set.of("guest")));
     }
 }

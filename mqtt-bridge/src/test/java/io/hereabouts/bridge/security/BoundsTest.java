@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 class BoundsTest {
 
     @Test
-    void shouldLeaveRoomForOthersWhenOneAddressAsksTooOften() {
+    void shouldLeaveCapacityForOthersWhenOneAddressAsksTooOften() {
         CountDownLatch held = new CountDownLatch(1);
         AtomicInteger done = new AtomicInteger();
         try (AuthenticationExecutor checks = new AuthenticationExecutor()) {
@@ -32,13 +32,13 @@ class BoundsTest {
                 }
                 done.incrementAndGet();
             };
-            for (int i = 0; i < AuthenticationExecutor.FROM_ONE_ADDRESS; i++) {
+            for (int i = 0; i < AuthenticationExecutor.MAX_PER_ADDRESS; i++) {
                 assertThat(checks.submit("flood", check)).isTrue();
             }
             assertThat(checks.submit("flood", check)).isFalse();
             assertThat(checks.submit("other", check)).isTrue();
             held.countDown();
-            await().until(() -> done.get() == AuthenticationExecutor.FROM_ONE_ADDRESS + 1);
+            await().until(() -> done.get() == AuthenticationExecutor.MAX_PER_ADDRESS + 1);
             await().until(() -> checks.submit("flood", () -> {}));
         }
     }
@@ -74,17 +74,19 @@ class BoundsTest {
     void shouldForgiveFailuresWithTime() {
         LoginRateLimiter failures = new LoginRateLimiter();
         for (int i = 0; i < LoginRateLimiter.BURST; i++) {
-            assertThat(failures.tooMany("a", 0)).isFalse();
+            assertThat(failures.isLimited("a", 0)).isFalse();
             failures.failed("a", 0);
         }
-        assertThat(failures.tooMany("a", 0)).isTrue();
-        assertThat(failures.tooMany("b", 0)).isFalse();
-        assertThat(failures.tooMany("a", 1_000 / LoginRateLimiter.A_SECOND - 1)).isTrue();
-        assertThat(failures.tooMany("a", 1_000 / LoginRateLimiter.A_SECOND)).isFalse();
-        for (int i = 0; i < LoginRateLimiter.ADDRESSES; i++) {
+        assertThat(failures.isLimited("a", 0)).isTrue();
+        assertThat(failures.isLimited("b", 0)).isFalse();
+        assertThat(failures.isLimited("a", 1_000 / LoginRateLimiter.REFILL_PER_SECOND - 1))
+                .isTrue();
+        assertThat(failures.isLimited("a", 1_000 / LoginRateLimiter.REFILL_PER_SECOND))
+                .isFalse();
+        for (int i = 0; i < LoginRateLimiter.MAX_ADDRESSES; i++) {
             failures.failed("x" + i, 0);
         }
-        assertThat(failures.tooMany("a", 0)).as("remembers the last only").isFalse();
+        assertThat(failures.isLimited("a", 0)).as("remembers the last only").isFalse();
     }
 
     @Test

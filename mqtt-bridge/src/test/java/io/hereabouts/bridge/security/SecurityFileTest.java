@@ -54,7 +54,7 @@ class SecurityFileTest {
     }
 
     private static Acl rights(String role, String client, String user) throws Exception {
-        return parse(ROLES).rights(new Identity(client, Optional.of(user)), Set.of(role));
+        return parse(ROLES).acl(new Identity(client, Optional.of(user)), Set.of(role));
     }
 
     private static boolean publishes(Acl rights, String topic, String entity) {
@@ -113,7 +113,7 @@ class SecurityFileTest {
         assertThat(publishes(works, "works/now", "road/1")).isFalse();
         assertThat(publishes(works, "works/now", "house/1/in-zone")).isFalse();
         assertThat(parse(ROLES).neighborhoods()).containsExactly(descriptor(ZONE));
-        assertThat(parse(ROLES).asksForCategories()).isTrue();
+        assertThat(parse(ROLES).usesCategories()).isTrue();
     }
 
     @Test
@@ -132,7 +132,7 @@ class SecurityFileTest {
                 .isTrue();
         Policy policy = parse(ROLES);
         assertThat(publishes(
-                        policy.rights(new Identity("c", Optional.empty()), Set.of("driver")), "traffic//x", "vehicle/"))
+                        policy.acl(new Identity("c", Optional.empty()), Set.of("driver")), "traffic//x", "vehicle/"))
                 .as("anonymous")
                 .isFalse();
     }

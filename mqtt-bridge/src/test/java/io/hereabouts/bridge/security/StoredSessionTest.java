@@ -24,7 +24,7 @@ class StoredSessionTest {
     }
 
     private static String name(Optional<String> user, Acl rights) {
-        return HiddenTopics.rights(rights.digest(user));
+        return HiddenTopics.aclDigest(rights.digest(user));
     }
 
     private static StoredSession session(
@@ -37,7 +37,7 @@ class StoredSessionTest {
     }
 
     @Test
-    void shouldGoOnForTheSameUserWithTheSameRights() {
+    void shouldResumeForTheSameUserWithTheSameAcl() {
         String[] filters = {
             name(ALICE, CHAT),
             "chat/bob",
@@ -45,16 +45,16 @@ class StoredSessionTest {
             HiddenTopics.hide("c", "home", "traffic"),
             "$hereabouts/neighborhoods/#"
         };
-        assertThat(session(ALICE, ALICE, CHAT, filters)).isEqualTo(StoredSession.GOES_ON);
+        assertThat(session(ALICE, ALICE, CHAT, filters)).isEqualTo(StoredSession.RESUMES);
         assertThat(session(NOBODY, ALICE, CHAT, filters))
                 .as("a claim that Kafka has lost")
-                .isEqualTo(StoredSession.GOES_ON);
-        assertThat(anyones(ALICE, CHAT, filters)).isEqualTo(StoredSession.GOES_ON);
-        assertThat(session(Optional.of(""), NOBODY, CHAT, name(NOBODY, CHAT))).isEqualTo(StoredSession.GOES_ON);
+                .isEqualTo(StoredSession.RESUMES);
+        assertThat(anyones(ALICE, CHAT, filters)).isEqualTo(StoredSession.RESUMES);
+        assertThat(session(Optional.of(""), NOBODY, CHAT, name(NOBODY, CHAT))).isEqualTo(StoredSession.RESUMES);
     }
 
     @Test
-    void shouldEndWithOtherRights() {
+    void shouldEndWithAnotherAcl() {
         assertThat(session(ALICE, ALICE, MORE, name(ALICE, CHAT), "chat/bob")).isEqualTo(StoredSession.ENDS);
         assertThat(session(ALICE, ALICE, CHAT, name(ALICE, MORE), "news")).isEqualTo(StoredSession.ENDS);
     }
@@ -70,11 +70,11 @@ class StoredSessionTest {
     @Test
     void shouldBelieveTheSessionMoreThanTheClaim() {
         assertThat(session(ALICE, ALICE, CHAT, name(BOB, CHAT), "chat/bob")).isEqualTo(StoredSession.ENDS);
-        assertThat(session(ALICE, BOB, CHAT, name(BOB, CHAT), "chat/bob")).isEqualTo(StoredSession.GOES_ON);
+        assertThat(session(ALICE, BOB, CHAT, name(BOB, CHAT), "chat/bob")).isEqualTo(StoredSession.RESUMES);
     }
 
     @Test
-    void shouldEndWhereItIsNotKnownUnderWhichRightsItIs() {
+    void shouldEndWhereItIsNotKnownWhichAclApplies() {
         assertThat(session(ALICE, ALICE, CHAT)).isEqualTo(StoredSession.ENDS);
         assertThat(session(ALICE, ALICE, CHAT, "chat/bob")).isEqualTo(StoredSession.ENDS);
         assertThat(session(ALICE, ALICE, CHAT, name(ALICE, CHAT), name(ALICE, MORE)))
@@ -82,7 +82,7 @@ class StoredSessionTest {
     }
 
     @Test
-    void shouldEndWithWhatTheRightsNeverGranted() {
+    void shouldEndWithWhatTheAclNeverGranted() {
         assertThat(session(ALICE, ALICE, CHAT, name(ALICE, CHAT), "news")).isEqualTo(StoredSession.ENDS);
         assertThat(session(ALICE, ALICE, CHAT, name(ALICE, CHAT), "$share/g/news"))
                 .isEqualTo(StoredSession.ENDS);

@@ -63,14 +63,14 @@ class ClaimsTest {
         }
 
         @Override
-        public void withhold(String client) {
+        public void cancel(String client) {
             unstored.remove(client);
         }
 
         @Override
-        public void giveUp(String client, Claim mine, Claim to) {
+        public void surrender(String client, Claim mine, Claim to) {
             assertThat(sessions.remove(client)).isEqualTo(mine.connection());
-            gaveUp.add(client + " to " + to.holder().edge() + (to.defends() ? ", defended" : ""));
+            gaveUp.add(client + " to " + to.holder().edge() + (to.reasserted() ? ", defended" : ""));
         }
 
         void store() {
@@ -98,7 +98,7 @@ class ClaimsTest {
     }
 
     @Test
-    void shouldClaimWhatItKeptOfClientsThatAreNowhereElse() {
+    void shouldClaimPersistentSessionsOfClientsThatAreNowhereElse() {
         Claim ofEast = new Claim(new Claim.Holder("east", "earlier run"), 7, "alice", false);
         Claim ofWest = new Claim(new Claim.Holder("west", "run"), 1, null, false);
         east.sessions.put("kept", 0L);
@@ -109,13 +109,13 @@ class ClaimsTest {
                 .containsExactlyInAnyOrder(
                         new Said("kept", new Claim(new Claim.Holder("east", "run"), 0, "alice", false)),
                         new Said("ended", null));
-        assertThat(east.claims.away()).containsExactly("kept");
+        assertThat(east.claims.offlineClients()).containsExactly("kept");
         east.claims.sessionEnded("kept");
         assertThat(east.unstored).containsEntry("kept", new Said("kept", null));
     }
 
     @Test
-    void shouldNotLoseALiveConnectionToWhatAnEdgeKept() {
+    void shouldNotLoseALiveConnectionToAPersistentSession() {
         west.connect("c", 1, null);
         settle(east, west);
         // it had read the earlier claims before that

@@ -29,7 +29,7 @@ class SubscriptionDiffTest {
     private final List<String> told = new ArrayList<>();
     private final List<String> repaired = new ArrayList<>();
     private final SubscriptionDiff comparison = new SubscriptionDiff(/* secured= */ true);
-    private final SubscriptionDiff.Repairs repairs = new SubscriptionDiff.Repairs() {
+    private final SubscriptionDiff.Actions repairs = new SubscriptionDiff.Actions() {
         @Override
         public void endSession(String client, String brokerFilter) {
             repaired.add("end " + client);
@@ -46,27 +46,27 @@ class SubscriptionDiffTest {
         }
 
         @Override
-        public void tell(String client, TopicFilter statuses) {
+        public void serveStatus(String client, TopicFilter statuses) {
             repaired.add("tell " + client + " " + statuses);
         }
 
         @Override
-        public void forget(Subscription subscription) {
+        public void remove(Subscription subscription) {
             repaired.add("forget " + subscription.name().orElse(""));
         }
 
         @Override
-        public void unname(String client, String brokerFilter) {
+        public void removeAclDigest(String client, String brokerFilter) {
             repaired.add("unname " + client + " " + brokerFilter);
         }
     };
 
     private void atRest(BrokerSubscription... brokers) {
-        comparison.atRest(List.of(brokers), served()).forEach(difference -> difference.repair(repairs));
+        comparison.initial(List.of(brokers), served()).forEach(difference -> difference.apply(repairs));
     }
 
     private void again(BrokerSubscription... brokers) {
-        comparison.again(List.of(brokers), served()).forEach(difference -> difference.repair(repairs));
+        comparison.confirmed(List.of(brokers), served()).forEach(difference -> difference.apply(repairs));
     }
 
     private SubscriptionDiff.Served served() {
@@ -86,14 +86,14 @@ class SubscriptionDiffTest {
                 at(SPATIAL.brokerFilter()),
                 at("t/#"),
                 at("$hereabouts/neighborhoods/#"),
-                at(HiddenTopics.rights("abc")),
+                at(HiddenTopics.aclDigest("abc")),
                 at("$SYS/#"),
                 at("$share/g/t"));
         assertThat(repaired).isEmpty();
     }
 
     @Test
-    void shouldRepairEachKindOfDifference() {
+    void shouldReconcileEachKindOfDifference() {
         table.put(SPATIAL);
         atRest(
                 new BrokerSubscription("stranger", HiddenTopics.hide("stranger", "x", "t"), OPTIONS),
@@ -105,15 +105,15 @@ class SubscriptionDiffTest {
     }
 
     @Test
-    void shouldTakeTheRightsFromASessionWhereNobodyAsksForThem() {
+    void shouldRemoveTheAclDigestWhenSecurityIsOff() {
         new SubscriptionDiff(/* secured= */ false)
-                .atRest(List.of(at(HiddenTopics.rights("abc"))), served())
-                .forEach(difference -> difference.repair(repairs));
+                .initial(List.of(at(HiddenTopics.aclDigest("abc"))), served())
+                .forEach(difference -> difference.apply(repairs));
         assertThat(repaired).containsExactly("unname c $hereabouts/rights/abc");
     }
 
     @Test
-    void shouldTakeWhatIsUnderWayForNoDifference() {
+    void shouldTakeWhatIsInFlightForNoDifference() {
         again(at("t/#"));
         table.put(PLAIN);
         again();

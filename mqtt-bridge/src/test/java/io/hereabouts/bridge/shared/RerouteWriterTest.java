@@ -36,7 +36,7 @@ class RerouteWriterTest {
             Runnable::run);
 
     private CompletableFuture<Void> on(int qos, String entity, int bytes) {
-        return handingOn.on(qos, EntityId.of(entity), new byte[bytes], HEADER);
+        return handingOn.reroute(qos, EntityId.of(entity), new byte[bytes], HEADER);
     }
 
     @Test
@@ -55,7 +55,7 @@ class RerouteWriterTest {
     }
 
     @Test
-    void shouldTryAgainInOrderWhatThereWasNoRoomFor() {
+    void shouldTryAgainInOrderWhatThereWasNoCapacityFor() {
         CompletableFuture<Void> first = on(1, "e0", 1);
         CompletableFuture<Void> second = on(2, "e1", 1);
         atKafka.get(0).completeExceptionally(new BufferExhaustedException("full"));

@@ -99,13 +99,13 @@ class SharedSubscriptionDispatcherTest {
 
     private void reassign(OutboundPublish message, DropReason reason, long now) {
         sharing.reassign(message, reason, now)
-                .forEach(other -> offered.add(other.copy().client()));
+                .forEach(other -> offered.add(other.recipient().client()));
     }
 
     private static final List<Long> BOTH = List.of(7L, member("any").handle());
 
     @Test
-    void shouldHandOnWhatIsForAGroupThatHasNobodyHereYet() {
+    void shouldRerouteWhatIsForAGroupThatHasNobodyHereYet() {
         Runnable abort = NoEffects.begin(subscriptions, member("c"));
         assertThat(deliver(0, LATER)).containsExactly(7L);
         abort.run();
@@ -121,7 +121,7 @@ class SharedSubscriptionDispatcherTest {
     }
 
     @Test
-    void shouldHandOnWhatIsForAGroupOfAnEarlierRun() {
+    void shouldRerouteWhatIsForAGroupOfAnEarlierRun() {
         assertThat(deliver(0, LATER)).as("nobody knows of a group").isEqualTo(BOTH);
         subscriptions.expect(member("c").group());
         assertThat(deliver(0, LATER)).containsExactly(7L);
@@ -131,7 +131,7 @@ class SharedSubscriptionDispatcherTest {
     @Test
     void shouldGiveUpAfterSomeTimes() {
         subscriptions.restore(member("c"), 0);
-        subscriptions.clientGone("c");
+        subscriptions.removeClient("c");
         assertThat(deliver(RerouteHeader.MAX_HOPS, LATER)).containsExactly(7L);
         assertThat(handedOn).isEmpty();
         assertThat(meters.counter("hereabouts.edge.dropped", "reason", "group_gone", "qos", "1")
@@ -140,7 +140,7 @@ class SharedSubscriptionDispatcherTest {
     }
 
     @Test
-    void shouldHandOnOnceWhatIsForMembersThatAreAway() {
+    void shouldRerouteOnceWhatIsForMembersThatAreOffline() {
         subscriptions.restore(member("c"), 0);
         assertThat(deliver(0, RESTORED + 29_000))
                 .as("they may be on their way back")
@@ -157,17 +157,17 @@ class SharedSubscriptionDispatcherTest {
         subscriptions.restore(member("c"), 0);
         subscriptions.restore(member("d"), 0);
         connected.add("d");
-        subscriptions.clientGone("c");
+        subscriptions.removeClient("c");
         reassign(copyFor(member("c"), 2), DropReason.SESSION_ENDED, LATER);
         assertThat(offered).containsExactly("d");
         assertThat(handedOn).isEmpty();
     }
 
     @Test
-    void shouldHandOnWhatOneDidNotAcknowledgeIfNobodyElseIsConnected() {
+    void shouldRerouteWhatOneDidNotAcknowledgeIfNobodyElseIsConnected() {
         subscriptions.restore(member("c"), 0);
         subscriptions.restore(member("d"), 0);
-        subscriptions.clientGone("c");
+        subscriptions.removeClient("c");
         reassign(copyFor(member("c"), 2), DropReason.SESSION_ENDED, LATER);
         reassign(copyFor(member("c"), RerouteHeader.MAX_HOPS), DropReason.SESSION_ENDED, LATER);
         assertThat(offered).isEmpty();

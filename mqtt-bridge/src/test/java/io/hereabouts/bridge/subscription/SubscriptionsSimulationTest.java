@@ -99,7 +99,7 @@ class SubscriptionsSimulationTest {
                 case 6 -> all.addPlain(plain(client, "t/" + random.nextInt(2)), now);
                 default -> {
                     if (random.nextInt(4) == 0) {
-                        all.clientGone(client);
+                        all.removeClient(client);
                     } else {
                         all.remove(all.table().ofClient(client).stream()
                                 .limit(1)
@@ -111,7 +111,7 @@ class SubscriptionsSimulationTest {
             assertThat(requested.keySet()).as(seed).hasSize(all.interestCount());
         }
         for (int c = 0; c < 3; c++) {
-            all.clientGone("c" + c);
+            all.removeClient("c" + c);
         }
         assertThat(requested).as(seed).isEmpty();
         assertThat(all.table().size()).as(seed).isZero();

@@ -169,7 +169,7 @@ class SubscriptionsTest {
     }
 
     @Test
-    void shouldNotBelieveADeposedOwner() {
+    void shouldIgnoreAFencedOwner() {
         begin(wanted("c", "a", "id", "a"), 0);
         subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 30L));
         assertThat(subscriptions.applied(1, 0, 20, 25)).isTrue();
@@ -191,14 +191,14 @@ class SubscriptionsTest {
         effects.rowsStored();
         subscriptions.commit(second);
         log.clear();
-        subscriptions.clientGone("c");
+        subscriptions.removeClient("c");
         assertThat(log).containsExactly("no row c id");
-        subscriptions.clientGone("d");
+        subscriptions.removeClient("d");
         assertThat(log).endsWith("no row d id", "withdraw a a");
     }
 
     @Test
-    void shouldRepeatAnUnansweredRequestAndThenRefuseNamingWhatIsMissing() {
+    void shouldRetryAnUnansweredRequestAndThenRefuseNamingWhatIsMissing() {
         begin(wanted("c", "a", "id", "a"), 0);
         subscriptions.tick(RETRY - 1);
         assertThat(log).hasSize(1);
@@ -285,7 +285,7 @@ class SubscriptionsTest {
         begin(wanted("c", "a", "3", "c"), 0);
         subscriptions.resolved(3, 1, ReasonCode.SUCCESS, "", Map.of());
         effects.rowsStored();
-        subscriptions.clientGone("c");
+        subscriptions.removeClient("c");
         assertThat(log).contains("withdraw a a", "no row c 2", "withdraw b a", "no row c 3", "withdraw c a");
         assertThat(subscriptions.interestCount()).isZero();
         assertThat(subscriptions.pendingClients()).isEmpty();
@@ -295,7 +295,7 @@ class SubscriptionsTest {
     }
 
     @Test
-    void shouldServePlainAtOnceAndRepeatItsInterestForEver() {
+    void shouldServePlainAtOnceAndRetryItsInterestForEver() {
         subscriptions.addPlain(plain("c", "a/#"), 0);
         assertThat(subscriptions.table().size()).isEqualTo(1);
         subscriptions.tick(TIMEOUT * 10);

@@ -26,7 +26,7 @@ class WillsTest {
     private final Wills wills = new Wills(
             new Wills.Output() {
                 @Override
-                public void keep(ClientWill will, Runnable kept) {
+                public void store(ClientWill will, Runnable kept) {
                     log.add("keep " + will.connection());
                     kept.run();
                 }
@@ -50,7 +50,7 @@ class WillsTest {
     }
 
     private void connect(long connection, long delaySeconds, boolean newSession) {
-        assertThat(wills.announce(will("c", connection, delaySeconds), () -> {}))
+        assertThat(wills.register(will("c", connection, delaySeconds), () -> {}))
                 .isTrue();
         wills.connected("c", connection, newSession);
         log.remove("keep " + connection);
@@ -79,7 +79,7 @@ class WillsTest {
 
     @Test
     void shouldForgetTheWillOfAConnectionThatWasNotAccepted() {
-        assertThat(wills.announce(will("c", 1, 0), () -> {})).isTrue();
+        assertThat(wills.register(will("c", 1, 0), () -> {})).isTrue();
         wills.disconnected("c", 1, LOST, 0, 5);
         assertThat(log).containsExactly("keep 1", "REFUSED 1");
     }
@@ -87,7 +87,7 @@ class WillsTest {
     @Test
     void shouldNotTouchTheWillOfTheOneWhoIsConnectedWhenAnotherIsRefused() {
         connect(1, 0, NEW);
-        assertThat(wills.announce(will("c", 2, 0), () -> {})).isTrue();
+        assertThat(wills.register(will("c", 2, 0), () -> {})).isTrue();
         wills.disconnected("c", 2, LOST, 0, 5);
         assertThat(log).containsExactly("keep 2", "REFUSED 2");
         wills.disconnected("c", 1, LOST, 0, 6);
@@ -159,7 +159,7 @@ class WillsTest {
     private List<String> takeover(long delaySeconds, boolean newSession, boolean endComesFirst) {
         log.clear();
         connect(1, delaySeconds, NEW);
-        assertThat(wills.announce(will("c", 2, 0), () -> {})).isTrue();
+        assertThat(wills.register(will("c", 2, 0), () -> {})).isTrue();
         if (endComesFirst) {
             wills.disconnected("c", 1, LOST, FOREVER, 1_000);
         }
@@ -178,10 +178,10 @@ class WillsTest {
     @Test
     void shouldPublishAllWhenTheEdgeStops() {
         connect(1, 0, NEW);
-        assertThat(wills.announce(will("sleeps", 2, 30), () -> {})).isTrue();
+        assertThat(wills.register(will("sleeps", 2, 30), () -> {})).isTrue();
         wills.connected("sleeps", 2, NEW);
         wills.disconnected("sleeps", 2, LOST, FOREVER, 1_000);
-        assertThat(wills.announce(will("comes", 3, 0), () -> {})).isTrue();
+        assertThat(wills.register(will("comes", 3, 0), () -> {})).isTrue();
         wills.end();
         assertThat(log).containsExactlyInAnyOrder("keep 2", "keep 3", "publish 1", "publish 2", "REFUSED 3");
     }
@@ -196,16 +196,16 @@ class WillsTest {
     }
 
     @Test
-    void shouldHaveRoomForSoMuchAndGiveItBack() {
+    void shouldHaveCapacityForSoMuchAndGiveItBack() {
         for (int i = 0; i < 10; i++) {
-            assertThat(wills.announce(will("c" + i, i, 0), () -> {})).isTrue();
+            assertThat(wills.register(will("c" + i, i, 0), () -> {})).isTrue();
         }
-        assertThat(wills.announce(will("more", 10, 0), () -> {})).isFalse();
+        assertThat(wills.register(will("more", 10, 0), () -> {})).isFalse();
         wills.disconnected("c0", 0, LOST, 0, 5);
-        assertThat(wills.announce(will("more", 11, 0), () -> {})).isTrue();
+        assertThat(wills.register(will("more", 11, 0), () -> {})).isTrue();
         wills.connected("more", 11, NEW);
         wills.disconnected("more", 11, LOST, 0, 6);
-        assertThat(wills.announce(will("c0", 12, 0), () -> {})).isTrue();
+        assertThat(wills.register(will("c0", 12, 0), () -> {})).isTrue();
     }
 
     /** Whatever happens in whatever order: each will is published or forgotten, once. */
@@ -220,7 +220,7 @@ class WillsTest {
             switch (random.nextInt(5)) {
                 case 0, 1 -> {
                     connection++;
-                    assertThat(wills.announce(will(client, connection, random.nextInt(4)), () -> {}))
+                    assertThat(wills.register(will(client, connection, random.nextInt(4)), () -> {}))
                             .isTrue();
                     if (current != null && random.nextBoolean()) {
                         wills.disconnected(client, current, LOST, 10, now);

@@ -39,14 +39,14 @@ public final class EmbeddedBroker implements AutoCloseable {
     /**
      * The part of HiveMQ's configuration that can be chosen.
      *
-     * @param folder where HiveMQ's files go; made if it is missing
+     * @param directory where HiveMQ's files go; made if it is missing
      * @param temporary whether everything is in memory, and the folder is deleted when the broker stops
      * @param maxPacket that a client may send, in bytes
      * @param queueLimit messages that may wait for a client
      * @param discardsOldest what is dropped when more wait: true for the oldest message, false for the new one
      */
     public record Settings(
-            Path folder,
+            Path directory,
             boolean temporary,
             Listeners listeners,
             int maxPacket,
@@ -57,10 +57,10 @@ public final class EmbeddedBroker implements AutoCloseable {
         public static Settings of(EdgeConfig config) {
             try {
                 return new Settings(
-                        config.keepsSessions()
+                        config.persistsSessions()
                                 ? config.mqtt().sessions().orElseThrow()
                                 : Files.createTempDirectory("hereabouts-edge-"),
-                        !config.keepsSessions(),
+                        !config.persistsSessions(),
                         config.mqtt().listeners(),
                         config.mqtt().maxPacket(),
                         config.queueLimit(),
@@ -114,9 +114,9 @@ public final class EmbeddedBroker implements AutoCloseable {
             throws InterruptedException {
         HiveMqInternals.configurePersistence(settings.temporary());
         EmbeddedHiveMQBuilder builder = EmbeddedHiveMQ.builder()
-                .withConfigurationFolder(folder(settings, "conf"))
-                .withDataFolder(folder(settings, "data"))
-                .withExtensionsFolder(folder(settings, "extensions"))
+                .withConfigurationFolder(directory(settings, "conf"))
+                .withDataFolder(directory(settings, "data"))
+                .withExtensionsFolder(directory(settings, "extensions"))
                 .withoutLoggingBootstrap();
         EmbeddedBroker broker = new EmbeddedBroker(
                 settings,
@@ -140,9 +140,9 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
     }
 
-    private static Path folder(Settings settings, String name) {
+    private static Path directory(Settings settings, String name) {
         try {
-            return Files.createDirectories(settings.folder().resolve(name));
+            return Files.createDirectories(settings.directory().resolve(name));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -150,7 +150,7 @@ public final class EmbeddedBroker implements AutoCloseable {
 
     private static void writeConfig(Settings settings, BrokerXml config) {
         try {
-            Files.writeString(folder(settings, "conf").resolve("config.xml"), config.text());
+            Files.writeString(directory(settings, "conf").resolve("config.xml"), config.text());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -177,18 +177,18 @@ public final class EmbeddedBroker implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         if (settings.temporary()) {
-            delete(settings.folder());
+            delete(settings.directory());
         }
     }
 
-    private static void delete(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void delete(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
             List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
             for (Path file : deepestFirst) {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            LOG.warn("{} stays: {}", folder, e.toString());
+            LOG.warn("{} stays: {}", directory, e.toString());
         }
     }
 }

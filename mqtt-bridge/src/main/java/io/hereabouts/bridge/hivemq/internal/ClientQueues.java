@@ -36,8 +36,8 @@ public final class ClientQueues {
     /** What the copies of a publication have in common, its payload above all. */
     private record Shared(Publication publication, PUBLISH message) {
         @SuppressWarnings("ReferenceEquality") // comparing payloads would take longer than sharing them saves
-        boolean isOf(OutboundPublish copy) {
-            return publication == copy.publication();
+        boolean isOf(OutboundPublish message) {
+            return publication == message.publication();
         }
     }
 
@@ -97,55 +97,57 @@ public final class ClientQueues {
      * @return whether the client has a session; completes on the thread that writes the queue, which must not be held
      *     up
      */
-    public CompletableFuture<Boolean> add(OutboundPublish copy, String property, long token, Supplier<Publish> common) {
-        String note =
-                new DeliveryTag(token, copy.copy().subscriptionIdentifiers(), copy.retain(), copy.expiresAt()).text();
+    public CompletableFuture<Boolean> add(
+            OutboundPublish message, String property, long token, Supplier<Publish> common) {
+        String tag = new DeliveryTag(
+                        token, message.recipient().subscriptionIdentifiers(), message.retain(), message.expiresAt())
+                .text();
         Shared shared = last;
-        if (shared == null || !shared.isOf(copy)) {
-            shared = new Shared(copy.publication(), message(common.get()));
+        if (shared == null || !shared.isOf(message)) {
+            shared = new Shared(message.publication(), message(common.get()));
             last = shared;
         }
-        CompletableFuture<Boolean> taken = new CompletableFuture<>();
+        CompletableFuture<Boolean> enqueued = new CompletableFuture<>();
         Futures.addCallback(
                 distributor.sendMessageToSubscriber(
-                        with(shared.message(), property, copy.copy().neighborhoodIds(), note),
-                        copy.copy().client(),
-                        copy.copy().qos(),
+                        with(shared.message(), property, message.recipient().neighborhoodIds(), tag),
+                        message.recipient().client(),
+                        message.recipient().qos(),
                         false,
                         false,
                         null),
                 new FutureCallback<PublishStatus>() {
                     @Override
                     public void onSuccess(@Nullable PublishStatus status) {
-                        taken.complete(status != PublishStatus.NOT_CONNECTED
-                                || copy.copy().qos() == 0);
+                        enqueued.complete(status != PublishStatus.NOT_CONNECTED
+                                || message.recipient().qos() == 0);
                     }
 
                     @Override
                     public void onFailure(Throwable e) {
-                        taken.completeExceptionally(e);
+                        enqueued.completeExceptionally(e);
                     }
                 },
                 MoreExecutors.directExecutor());
-        return taken;
+        return enqueued;
     }
 
     /**
      * Has HiveMQ look into the client's queue. By itself it does so only when a message comes into an empty queue, and
      * when all that it has sent is acknowledged; a look that finds only expired messages may leave others behind.
      */
-    public CompletableFuture<Void> remind(String client) {
+    public CompletableFuture<Void> pollQueue(String client) {
         // HiveMQ reads the session from its store at once, which the caller must not wait for
         return CompletableFuture.runAsync(() -> store.publishAvailable(client));
     }
 
     /** The message with the same payload, the neighborhoods before its last user property, and the note after it. */
-    private static PUBLISH with(PUBLISH publish, String property, List<String> neighborhoodIds, String note) {
+    private static PUBLISH with(PUBLISH publish, String property, List<String> neighborhoodIds, String tag) {
         List<MqttUserProperty> common = publish.getUserProperties().asList();
         ImmutableList.Builder<MqttUserProperty> properties = ImmutableList.builder();
         properties.addAll(common.subList(0, common.size() - 1));
         neighborhoodIds.forEach(id -> properties.add(new MqttUserProperty(property, id)));
-        properties.add(common.get(common.size() - 1), new MqttUserProperty(DeliveryTag.PROPERTY, note));
+        properties.add(common.get(common.size() - 1), new MqttUserProperty(DeliveryTag.PROPERTY, tag));
         return new PUBLISHFactory.Mqtt5Builder()
                 .fromPublish(publish)
                 .withUserProperties(Mqtt5UserProperties.of(properties.build()))

@@ -49,28 +49,28 @@ final class DeliveryHandler extends ChannelDuplexHandler {
     /** Reports what becomes of the message, and returns it as the client is to get it, if it is to get it. */
     private Optional<PUBLISH> forClient(PUBLISH publish) {
         try {
-            Optional<String> text = noteIn(publish);
+            Optional<String> text = tagIn(publish);
             if (text.isEmpty()) {
                 return Optional.of(publish);
             }
-            Optional<DeliveryTag> noted = DeliveryTag.parse(text.get());
+            Optional<DeliveryTag> parsed = DeliveryTag.parse(text.get());
             int qos = publish.getQoS().getQosNumber();
             long now = clock.millis();
-            if (noted.isPresent()
+            if (parsed.isPresent()
                     && publish.isDuplicateDelivery()
-                    && events.isUnwritten(noted.get().token())) {
+                    && events.isUnwritten(parsed.get().token())) {
                 // To HiveMQ what has only waited for an earlier connection's Receive Maximum is a repeat, too.
                 // Changed in place, because Qos2Handler looks at this very message if it is dropped.
                 publish.setDuplicateDelivery(false);
             }
             // HiveMQ looks at the expiry before a message waits for the client's Receive Maximum, not after that
-            if (noted.isPresent()
-                    && Expiry.isTooLate(noted.get().expiresAt(), qos, publish.isDuplicateDelivery(), now)) {
-                events.expired(noted.get().token(), qos);
+            if (parsed.isPresent()
+                    && Expiry.isTooLate(parsed.get().expiresAt(), qos, publish.isDuplicateDelivery(), now)) {
+                events.expired(parsed.get().token(), qos);
                 return Optional.empty();
             }
-            PUBLISH restored = restored(publish, noted, now);
-            noted.ifPresent(note -> events.written(note.token(), qos, publish.getPacketIdentifier()));
+            PUBLISH restored = restored(publish, parsed, now);
+            parsed.ifPresent(tag -> events.written(tag.token(), qos, publish.getPacketIdentifier()));
             return Optional.of(restored);
         } catch (RuntimeException | LinkageError e) {
             events.failed(e);
@@ -79,7 +79,7 @@ final class DeliveryHandler extends ChannelDuplexHandler {
     }
 
     /** The delivery note in the message; empty if the message is not from the edge. */
-    static Optional<String> noteIn(PUBLISH publish) {
+    static Optional<String> tagIn(PUBLISH publish) {
         ImmutableList<MqttUserProperty> properties = publish.getUserProperties().asList();
         for (int i = properties.size() - 1; i >= 0; i--) {
             if (properties.get(i).getName().equals(DeliveryTag.PROPERTY)) {
@@ -89,7 +89,7 @@ final class DeliveryHandler extends ChannelDuplexHandler {
         return Optional.empty();
     }
 
-    private static PUBLISH restored(PUBLISH publish, Optional<DeliveryTag> noted, long now) {
+    private static PUBLISH restored(PUBLISH publish, Optional<DeliveryTag> parsed, long now) {
         ImmutableList.Builder<MqttUserProperty> left = ImmutableList.builder();
         for (MqttUserProperty property : publish.getUserProperties().asList()) {
             if (!property.getName().equals(DeliveryTag.PROPERTY)) {
@@ -99,11 +99,11 @@ final class DeliveryHandler extends ChannelDuplexHandler {
         PUBLISHFactory.Mqtt5Builder builder = new PUBLISHFactory.Mqtt5Builder()
                 .fromPublish(publish)
                 .withUserProperties(Mqtt5UserProperties.of(left.build()));
-        noted.ifPresent(
-                note -> builder.withSubscriptionIdentifiers(ImmutableIntArray.copyOf(note.subscriptionIdentifiers()))
-                        .withRetain(note.retain()));
-        noted.filter(note -> note.expiresAt() != Long.MAX_VALUE)
-                .ifPresent(note -> builder.withMessageExpiryInterval(Expiry.interval(note.expiresAt(), now)));
+        parsed.ifPresent(
+                tag -> builder.withSubscriptionIdentifiers(ImmutableIntArray.copyOf(tag.subscriptionIdentifiers()))
+                        .withRetain(tag.retain()));
+        parsed.filter(tag -> tag.expiresAt() != Long.MAX_VALUE)
+                .ifPresent(tag -> builder.withMessageExpiryInterval(Expiry.interval(tag.expiresAt(), now)));
         return builder.build();
     }
 

@@ -22,10 +22,10 @@ final class ExpiredHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof PublishDroppedEvent dropped && dropped.getMessage() instanceof PublishWithFuture expired) {
-            DeliveryHandler.noteIn(expired)
+            DeliveryHandler.tagIn(expired)
                     .flatMap(DeliveryTag::parse)
-                    .ifPresent(note ->
-                            events.expired(note.token(), expired.getQoS().getQosNumber()));
+                    .ifPresent(
+                            tag -> events.expired(tag.token(), expired.getQoS().getQosNumber()));
             // HiveMQ then removes it from its queue
             expired.getFuture().set(PublishStatus.DELIVERED);
         }

@@ -133,7 +133,7 @@ class DeliveryHandlerTest {
     }
 
     @Test
-    void shouldTellWhatClientsAcknowledgeAndPassItOn() {
+    void shouldReportWhatClientsAcknowledgeAndPassItOn() {
         PUBACK puback = new PUBACK(2);
         PUBREC pubrec = new PUBREC(3);
 
@@ -145,7 +145,7 @@ class DeliveryHandlerTest {
     }
 
     @Test
-    void shouldTellWhatAnotherExtensionPrevents() {
+    void shouldReportWhatAnotherExtensionPrevents() {
         PublishDroppedEvent dropped = new PublishDroppedEvent(publish("t"));
 
         channel.pipeline().fireUserEventTriggered(dropped);
