@@ -34,7 +34,6 @@ public final class HiddenTopics {
 
     private static final String ACL_DIGESTS = ROOT + "rights/";
     private static final String NEIGHBORHOODS = ROOT + "n/";
-    private static final int PREFIX_CHARS = NEIGHBORHOODS.length() + 32 + 1;
 
     private HiddenTopics() {}
 
