@@ -11,6 +11,11 @@
   <name>Hereabouts: model</name>
   <description>Pure vocabulary and rules: topics, entities, neighborhood descriptor, filter index</description>
 
+  <properties>
+    <!-- the tests of the index run long enough for the optimizing compiler -->
+    <test.compiler.level>4</test.compiler.level>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.locationtech.jts</groupId>
