@@ -41,8 +41,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A running edge: an MQTT 5 broker that takes publications about entities to Kafka, and brings back those that its
- * clients' subscriptions match. Closing it stops everything that it has started, in reverse order. Thread-safe.
+ * A running edge: an MQTT 5 broker that writes publications about entities to Kafka, and delivers those that match its
+ * clients' subscriptions. Closing it stops everything that it has started, in reverse order. Thread-safe.
  */
 public final class Edge implements AutoCloseable, HealthCheck {
 
@@ -131,8 +131,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
      * Starts an edge in the HiveMQ that loads it, whose configuration decides where it listens; to be called in an
      * {@code extensionStart} only.
      *
-     * @param admitsAll where there is no security file: whether the edge lets every client in; if not, another
-     *     extension has to
+     * @param admitsAll where there is no security file: whether the edge admits every client; if not, another extension
+     *     has to
      * @throws IllegalStateException as {@link #launch} does
      */
     public static Edge enter(EdgeConfig config, boolean admitsAll, MeterRegistry registry) {
@@ -198,7 +198,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         return runtime.dead();
     }
 
-    /** Not ready while Kafka does not answer, its lease is not in Kafka, or clients cannot connect. */
+    /** Not ready while Kafka is unavailable, its lease is not in Kafka, or clients cannot connect. */
     @Override
     public List<String> notReady() {
         return runtime.notReady();

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The entry point of the edge as a HiveMQ extension. HiveMQ calls it before it listens, and it returns when the edge is
- * ready, so no client is let in before that. If the edge cannot start, HiveMQ must not start either: as a plain broker
- * it would acknowledge publications about entities and hand them to nobody. If this class threw an exception or
+ * ready, so no client is admitted before that. If the edge cannot start, HiveMQ must not start either: as a plain
+ * broker it would acknowledge publications about entities and never deliver them. If this class threw an exception or
  * prevented the extension's start, HiveMQ would go on and disable the extension for good; an orderly exit would wait
  * for the extension, which waits for the exit. So the process is halted, also when the edge has lost its lease.
  */
@@ -146,7 +146,7 @@ public final class HereaboutsExtension implements ExtensionMain {
         try {
             part.close();
         } catch (Exception e) {
-            LOG.warn("{} did not close: {}", part.getClass().getSimpleName(), e.toString());
+            LOG.warn("Failed to close {}: {}", part.getClass().getSimpleName(), e.toString());
         }
     }
 }

@@ -15,7 +15,7 @@ import org.w3c.dom.Node;
 
 /**
  * Reads the settings that an edge depends on from the {@code config.xml} of a HiveMQ that it is installed in. HiveMQ
- * does not tell extensions its settings, so the file is read; where it says nothing, HiveMQ's default holds.
+ * does not expose its settings to extensions, so the file is read; where it has no value, HiveMQ's default applies.
  */
 final class HivemqConfig {
 

@@ -21,7 +21,7 @@ public final class PlainBroker implements AutoCloseable {
      * Starts the broker; it listens when this returns.
      *
      * @param port a free one, not 0
-     * @param sessions folder in which it keeps sessions; empty: in memory
+     * @param sessions directory for persistent sessions; empty: in memory
      * @throws IllegalStateException if it does not start
      */
     public static PlainBroker launch(String host, int port, Optional<Path> sessions) throws InterruptedException {

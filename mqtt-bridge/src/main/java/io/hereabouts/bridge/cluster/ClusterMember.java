@@ -73,7 +73,7 @@ public final class ClusterMember {
                         producers.control().abandon();
                     }
                     runtime.metrics().leaseLost(loss.name().toLowerCase(Locale.ROOT));
-                    LOG.error("{}; this edge ends", reason);
+                    LOG.error("{}; stopping this edge", reason);
                     runtime.fence(reason);
                 }));
         ClusterMember member = new ClusterMember(runtime, lease, watch);
@@ -122,7 +122,7 @@ public final class ClusterMember {
         return runtime.loop()
                 .submit(this::staleLease)
                 .completeOnTimeout(
-                        Optional.of("the edge's thread has not answered within " + HEALTH_TIMEOUT_MILLIS + " ms"),
+                        Optional.of("the edge's thread has not responded within " + HEALTH_TIMEOUT_MILLIS + " ms"),
                         HEALTH_TIMEOUT_MILLIS,
                         TimeUnit.MILLISECONDS)
                 .join();
@@ -135,6 +135,6 @@ public final class ClusterMember {
         }
         Duration limit = runtime.config().timing().heartbeat().multipliedBy(MISSED_HEARTBEATS);
         return age.filter(old -> old.compareTo(limit) > 0)
-                .map(old -> "Kafka has not taken its lease for " + old.toSeconds() + " s");
+                .map(old -> "Kafka has not acknowledged its lease for " + old.toSeconds() + " s");
     }
 }

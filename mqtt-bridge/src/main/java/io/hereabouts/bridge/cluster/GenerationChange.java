@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the edge from one generation of Kafka topics to the next, without any client noticing. While there are two,
- * interests have to be active in both, and the lease says when all of them are. When the generations say so,
- * publications go to the new one, and the lease says when Kafka has all that were sent to the old one.
+ * Switches the edge from one generation of Kafka topics to the next, transparently to clients. While there are two,
+ * interests have to be active in both, and the lease reports when all of them are. When the generations say so,
+ * publications go to the new one, and the lease reports when Kafka has acknowledged all that were sent to the old one.
  */
 final class GenerationChange implements AutoCloseable {
 
@@ -88,7 +88,7 @@ final class GenerationChange implements AutoCloseable {
             subscriptions.generations(now.all().stream().map(Generation::number).toList(), clock.millis());
         });
         if (switches) {
-            LOG.info("publications go to {} from now on", published);
+            LOG.info("Switched publications to {}", published);
             var unused =
                     writer.switchTo(topics.at(published)).thenRunAsync(() -> lease.writesTo(published.number()), loop);
         }
@@ -109,7 +109,7 @@ final class GenerationChange implements AutoCloseable {
     private void awaitTopic(String topic) {
         try {
             while (!closing && !writer.fetchMetadata(topic)) {
-                LOG.warn("waits for the Kafka topic {}", topic);
+                LOG.warn("Waiting for Kafka topic {}", topic);
             }
         } catch (InterruptedException e) {
             closing = true;

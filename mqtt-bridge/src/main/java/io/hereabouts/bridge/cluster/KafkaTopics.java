@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/** Checks the Kafka topics that an edge needs, and creates its own. No state. */
+/** Checks the Kafka topics that an edge needs, and creates its own. Stateless. */
 final class KafkaTopics {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -49,7 +49,7 @@ final class KafkaTopics {
                         + "; see 'hereabouts topics check', create with 'hereabouts topics init'");
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("Kafka topics cannot be checked: " + e.getCause(), e);
+            throw new IllegalStateException("Cannot check Kafka topics: " + e.getCause(), e);
         }
     }
 

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of an edge: says in Kafka that the edge lives, on which host, and where its deliveries go. Owned by the
- * edge's thread.
+ * The lease of an edge: records in Kafka that the edge is alive, on which host, and where its deliveries go. Owned by
+ * the edge's thread.
  */
 final class Lease {
 
@@ -71,7 +71,7 @@ final class Lease {
         lost = true;
     }
 
-    /** The edge writes publications to this generation, and Kafka has all that it wrote to others. */
+    /** The edge writes publications to this generation, and Kafka has acknowledged all that it wrote to others. */
     public void writesTo(int newGeneration) {
         if (generation != newGeneration) {
             generation = newGeneration;
@@ -92,7 +92,7 @@ final class Lease {
         return ready == someGeneration;
     }
 
-    /** How old the heartbeat is that Kafka has; empty if it has none. */
+    /** The age of the last acknowledged heartbeat; empty if there is none. */
     public Optional<Duration> age(long now) {
         Long at = renewedAt;
         return at == null ? Optional.empty() : Optional.of(Duration.ofMillis(Math.max(0, now - at)));
@@ -107,14 +107,14 @@ final class Lease {
         edges.put(Partitions.partitionOf(key, 1), key, null, () -> {});
     }
 
-    /** Sends again what Kafka did not take. */
+    /** Retries the writes that failed. */
     public void retry() {
         if (!lost) {
             edges.retry();
         }
     }
 
-    /** True if Kafka has everything that was written last. */
+    /** True if Kafka has acknowledged the latest writes. */
     public boolean isStored() {
         return lost || edges.unacknowledged() == 0;
     }

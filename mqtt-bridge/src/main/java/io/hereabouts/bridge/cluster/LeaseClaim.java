@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the lease of an edge id for a process that starts. First it asks whoever has the lease: a process that lives
- * renews it at once; one that does not answer within {@link #PING_TIMEOUT} is taken for dead, and this one takes over. Of two
- * that start at the same time, the first in the order of the Kafka topic {@code edges} gets the lease. While a resolver
- * removes the edge because it seemed gone, this waits. No clocks are compared.
+ * Acquires the lease of an edge id for a process that starts. First it pings the holder: a live process renews the
+ * lease at once; one that does not answer within {@link #PING_TIMEOUT} is presumed dead, and this one takes over. Of
+ * two that start at the same time, the first in the order of the Kafka topic {@code edges} gets the lease. While a
+ * resolver removes the edge because its lease has expired, this waits. No clocks are compared.
  */
 final class LeaseClaim {
 
@@ -88,7 +88,7 @@ final class LeaseClaim {
 
     private void awaitRemoval() {
         if (isBeingRemoved()) {
-            LOG.warn("edge {} waits: it is being removed, because its lease was older than edge.expiry", edge);
+            LOG.warn("Waiting for the removal of edge {}, whose lease was older than edge.expiry", edge);
             if (!log.await(() -> !isBeingRemoved(), removalTimeout)) {
                 throw new IllegalStateException("edge '" + edge + "' is being removed, because its lease was older than"
                         + " edge.expiry, and no resolver has finished that within " + removalTimeout.toSeconds()
@@ -111,7 +111,7 @@ final class LeaseClaim {
         if (log.await(() -> renewedSince(pingOffset) != null, PING_TIMEOUT)) {
             throw alreadyRunning(Objects.requireNonNull(renewedSince(pingOffset)));
         }
-        LOG.info("edge {} was not ended: nobody answers for its lease", edge);
+        LOG.info("Taking over the lease of edge {}: its holder did not shut down and does not respond", edge);
     }
 
     private EdgeRegistry.@Nullable Lease renewedSince(long pingOffset) {

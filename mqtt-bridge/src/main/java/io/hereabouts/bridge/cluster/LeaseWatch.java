@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows what is written about this edge in the Kafka topic {@code edges}, on a thread of its own. It has the lease
- * renewed when somebody asks for that, and notices when the edge has lost the lease: to another process that took over
- * when this one did not answer, or to a resolver that took the edge for gone.
+ * Follows what is written about this edge in the Kafka topic {@code edges}, on a thread of its own. It triggers a
+ * renewal on a ping, and detects when the edge has lost the lease: to another process that took over when this one did
+ * not answer, or to a resolver that expired the lease.
  */
 final class LeaseWatch implements AutoCloseable {
 
@@ -44,7 +44,7 @@ final class LeaseWatch implements AutoCloseable {
     public enum Loss {
         /** Another process has it. */
         SUPERSEDED,
-        /** A resolver took it away. */
+        /** A resolver has expired it. */
         EXPIRED
     }
 
@@ -105,7 +105,7 @@ final class LeaseWatch implements AutoCloseable {
                 lose(
                         Loss.EXPIRED,
                         "it was taken for gone: nothing was heard of it for edge.expiry, nor when it was asked");
-            case REMOVAL -> LOG.debug("removal of edge {}", edge);
+            case REMOVAL -> LOG.debug("Removal of edge {}", edge);
         }
     }
 

@@ -1,4 +1,4 @@
-/** The edge among the others: its lease, and the change of generation. */
+/** Cluster membership: the edge's lease, and the change of generation. */
 @NullMarked
 package io.hereabouts.bridge.cluster;
 

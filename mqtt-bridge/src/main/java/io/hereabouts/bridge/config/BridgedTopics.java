@@ -4,7 +4,7 @@ import io.hereabouts.model.topic.TopicFilter;
 import java.util.List;
 
 /**
- * The topics whose messages without an entity are carried between edges. Topics that begin with {@code $} belong to
+ * The topics whose messages without an entity are bridged between edges. Topics that begin with {@code $} belong to
  * each broker alone (MQTT 5 section 4.7.2) and are never among them. Immutable.
  */
 public final class BridgedTopics {
@@ -33,7 +33,7 @@ public final class BridgedTopics {
         return filters.isEmpty();
     }
 
-    /** Whether messages on this topic name are carried. */
+    /** Whether messages on this topic name are bridged. */
     public boolean matches(String topic) {
         for (TopicFilter filter : filters) {
             if (!topic.startsWith("$") && filter.matches(topic)) {

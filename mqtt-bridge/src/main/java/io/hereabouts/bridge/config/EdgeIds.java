@@ -9,7 +9,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.UUID;
 
 /**
- * Finds the id of an edge: the one in the settings, else one that is generated at the first start and kept in a folder.
+ * Finds the id of an edge: the one in the settings, else one that is generated at the first start and kept in a
+ * directory.
  */
 final class EdgeIds {
 

@@ -33,7 +33,7 @@ public record Listeners(
     public record Tls(
             Store keystore, String keyPassword, Optional<Store> truststore, StackSettings.ClientCertificate client) {
 
-        /** Leaves out the passwords. */
+        /** Omits the passwords. */
         @Override
         public String toString() {
             return "Tls[" + keystore + ", " + truststore + ", " + client + "]";
@@ -43,7 +43,7 @@ public record Listeners(
     /** A file of keys or certificates. */
     public record Store(Path file, String password) {
 
-        /** Leaves out the password. */
+        /** Omits the password. */
         @Override
         public String toString() {
             return file.toString();

@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.delivery;
 
 /**
- * The copies that one client has yet to get.
+ * The copies not yet delivered to one client.
  *
  * @param inBroker copies that the broker has and the client has not acknowledged
- * @param waiting copies that wait for room at the broker
+ * @param waiting copies that wait for a free slot in the delivery window
  * @param waitingBytes bytes of the waiting copies
  */
 public record Backlog(int inBroker, int waiting, long waitingBytes) {}

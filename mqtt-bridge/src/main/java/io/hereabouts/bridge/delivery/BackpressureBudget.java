@@ -5,14 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what was read from the edge's Kafka topic and is not settled: copies that wait for a broker that keeps
- * sessions, and publications on their way to another edge. Kafka still has them, so the edge stops reading while there
- * are too many. Copies that are in memory only are counted apart. Their clients may never take them, so beyond a bound
- * they are dropped instead. Owned by one thread.
+ * Counts what was read from the edge's Kafka topic and is still pending: copies that wait to be stored in persistent
+ * sessions, and publications being rerouted. Kafka still has them, so the edge applies backpressure while there are too
+ * many. Copies that are in memory only are counted separately. Their clients may never read them, so beyond the buffer
+ * limit they are dropped instead. Owned by one thread.
  */
 public final class BackpressureBudget {
 
-    /** Publications that may be on their way to other edges before the edge stops reading. */
+    /** Publications that may be in flight to other edges before the edge stops reading. */
     private static final int MAX_REROUTING = 8_000;
 
     private final long maxBytes;
@@ -43,15 +43,15 @@ public final class BackpressureBudget {
 
     /**
      * How many more bytes may wait that are in memory only. If no client has more waiting than this leaves free, there
-     * is always room for another client (Choudhury and Hahne, Dynamic queue length thresholds for shared-memory packet
-     * switches, 1998).
+     * is always buffer space for another client (Choudhury and Hahne, Dynamic queue length thresholds for shared-memory
+     * packet switches, 1998).
      */
     long free() {
         return maxBytes - transientBytes;
     }
 
     /**
-     * A publication is on its way to another edge.
+     * A publication is being rerouted.
      *
      * @param offset of its record
      * @param done completed on the owner's thread
@@ -66,7 +66,7 @@ public final class BackpressureBudget {
         });
     }
 
-    /** The lowest offset of what is on its way to another edge; {@link Long#MAX_VALUE} if there is none. */
+    /** The lowest offset of what is being rerouted; {@link Long#MAX_VALUE} if there is none. */
     public long lowestRerouting() {
         return rerouting.isEmpty() ? Long.MAX_VALUE : rerouting.firstKey();
     }

@@ -3,10 +3,10 @@ package io.hereabouts.bridge.delivery;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How far an edge has dealt with a batch of records from Kafka.
+ * How far an edge has processed a batch of records from Kafka.
  *
- * @param done completes when they are dealt with, except for what {@link DeliveryDispatcher#uncommitted} says
- * @param capacity completes when more may be read
- * @param watermarks the deliveries seen up to the end of the batch, as {@code SeenDeliveries} writes them
+ * @param done completes when they are processed, except for what {@link DeliveryDispatcher#uncommitted} says
+ * @param capacity completes when backpressure ends
+ * @param watermarks the deduplication watermarks at the end of the batch, as {@link DeliveryDeduplicator} encodes them
  */
 public record BatchResult(CompletableFuture<Void> done, CompletableFuture<Void> capacity, String watermarks) {}

@@ -24,7 +24,7 @@ public interface Broker {
     void pollQueue(String client);
 
     /**
-     * Hands a message to all that have subscribed to its topic, and retains it if it says so; calls from one thread
+     * Delivers a message to all that have subscribed to its topic, and retains it if it says so; calls from one thread
      * arrive in order.
      *
      * @param expiresAt milliseconds since 1970, or {@link Long#MAX_VALUE}
@@ -32,7 +32,7 @@ public interface Broker {
     CompletionStage<Void> publish(Publication message, long expiresAt);
 
     /**
-     * Retains a message, in place of what is retained on its topic, and hands it to nobody.
+     * Retains a message, in place of what is retained on its topic, without delivering it.
      *
      * @param expiresAt milliseconds since 1970, or {@link Long#MAX_VALUE}
      * @throws IllegalArgumentException if MQTT cannot express it
@@ -43,7 +43,7 @@ public interface Broker {
     CompletionStage<Void> clearRetained(String topic);
 
     /**
-     * Tells a client the status of its neighborhood, at QoS 1 if it subscribed so.
+     * Sends a client the status of its neighborhood, at QoS 1 if it subscribed so.
      *
      * @return whether the broker had a subscription to deliver by
      */

@@ -23,13 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records in Kafka how far the broker has an edge's deliveries, with the marks of what was seen by then and the clients
- * that are behind the others. It does so at most once in {@link #INTERVAL}: after a kill, what was handed over since
- * then is handed over again. Owned by the reader's thread.
+ * Commits checkpoints to Kafka: the offset up to which the broker has stored an edge's deliveries, the deduplication
+ * watermarks at that offset, and the lagging clients. It commits at most once in {@link #INTERVAL}: after a crash,
+ * records after the last checkpoint are redelivered. Owned by the reader's thread.
  */
 final class CheckpointWriter {
 
-    /** How much may be repeated after a kill. */
+    /** How much may be redelivered after a crash. */
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
@@ -58,8 +58,8 @@ final class CheckpointWriter {
 
     /**
      * @param consumer with a group of its own, and these partitions assigned
-     * @param uncommitted what the broker does not have yet of all that was handed over; used for topics with one partition
-     *     only
+     * @param uncommitted what the broker does not have yet of all that was dispatched; used for topics with one
+     *     partition only
      */
     CheckpointWriter(
             KafkaConsumer<byte[], byte[]> consumer,
@@ -71,9 +71,9 @@ final class CheckpointWriter {
     }
 
     /**
-     * Goes to where an earlier run stopped.
+     * Seeks to the checkpoint of an earlier run.
      *
-     * @param from told the reading point of the earlier run
+     * @param from receives the checkpoint of the earlier run
      * @return false if there was no earlier run, or the topic had other partitions
      */
     boolean resume(Consumer<ConsumerCheckpoint> from) {
@@ -104,7 +104,7 @@ final class CheckpointWriter {
         resumed = new ConsumerCheckpoint(0, "");
     }
 
-    /** The records before the consumer's position have been handed over. */
+    /** The records before the consumer's position have been dispatched. */
     void dispatched(BatchResult result) {
         inFlight.add(new Step(positions(), result));
     }
@@ -129,7 +129,7 @@ final class CheckpointWriter {
                 committed = offsets;
                 consumer.commitAsync(offsets, (all, failure) -> {
                     if (failure != null) {
-                        LOG.debug("Kafka did not take how far deliveries came: {}", failure.toString());
+                        LOG.debug("Failed to commit the checkpoint: {}", failure.toString());
                         committed = null;
                     }
                 });
@@ -139,9 +139,9 @@ final class CheckpointWriter {
     }
 
     /**
-     * Waits a while for the broker, then records for the last time how far it has everything.
+     * Waits a while for the broker, then commits the final checkpoint.
      *
-     * @param last completes when the broker has all that it will be handed
+     * @param last completes when the broker has stored all that it will get
      */
     void end(CompletableFuture<Void> last) {
         long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
@@ -153,7 +153,7 @@ final class CheckpointWriter {
         try {
             commitNow(checkpoint());
         } catch (KafkaException e) {
-            LOG.warn("how far deliveries came is not in Kafka, the last ones will be repeated: {}", e.toString());
+            LOG.warn("Failed to commit the final checkpoint; the last deliveries will be duplicated: {}", e.toString());
         }
     }
 
@@ -174,15 +174,15 @@ final class CheckpointWriter {
         try {
             future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("the broker has not got it: {}", e.toString());
+            LOG.debug("Stopped waiting for the broker to store deliveries: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     /**
-     * Moves batches that are dealt with from {@code underWay} to {@code done}. That includes what the broker could not
-     * take, which was counted as dropped.
+     * Moves processed batches from {@code inFlight} to {@code done}. That includes what the broker could not
+     * accept, which was counted as dropped.
      */
     private void advance() {
         for (Step step = inFlight.peek(); step != null && step.result().done().isDone(); step = inFlight.peek()) {
@@ -222,7 +222,7 @@ final class CheckpointWriter {
             return Map.of();
         }
         done.addFirst(upTo);
-        // also while no client is behind: what is on its way to another edge may hold the offset back
+        // also while no client lags: what is being rerouted may hold the offset back
         ConsumerCheckpoint checkpoint =
                 new ConsumerCheckpoint(upTo.at(), upTo.result().watermarks()).with(last.at(), now.clients());
         return offsets(upTo.positions(), checkpoint);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the copies for each client. Each copy that is offered is delivered, dropped for one reason, or left to another
- * member of its group. QoS 0 is kept apart from QoS 1 and 2, which the broker keeps in one queue. Decides only; time is
+ * member of its group. QoS 0 is kept apart from QoS 1 and 2, which the broker keeps in one queue. Has no I/O; time is
  * an argument in milliseconds since 1970. Owned by one thread.
  */
 public final class ClientDeliveries {
@@ -20,8 +20,8 @@ public final class ClientDeliveries {
     /** What is to be done, and what has been found out. */
     public interface Output {
         /**
-         * Hand the message to the broker. Then {@link #rejected} has to be called, or {@link #written} and
-         * {@link #acknowledged}, and where the broker keeps sessions {@link #enqueued}, too.
+         * Pass the message to the broker. Then {@link #rejected} has to be called, or {@link #written} and
+         * {@link #acknowledged}, and with persistent sessions {@link #enqueued}, too.
          */
         void send(OutboundPublish message, long token);
 
@@ -41,8 +41,8 @@ public final class ClientDeliveries {
         void reassign(OutboundPublish message, DropReason reason, long now);
 
         /**
-         * A connected client does not keep up: a copy was dropped for lack of room. Not called again until the client
-         * has read all that it has.
+         * A connected client does not keep up: a copy was dropped at the buffer limit. Not called again until the
+         * client has read all that it has.
          */
         void overflowed(String client);
 
@@ -76,7 +76,7 @@ public final class ClientDeliveries {
         ClientWindows client = client(name);
         client.connected = true;
         dropped(DropReason.EXPIRED, client.evictNotResent(now));
-        // a queue that filled up while the client was away does not mean that it is slow
+        // a queue that filled up while the client was offline does not mean that it is slow
         client.overflowed = client.window(1).inFlight() + client.window(1).waiting() > 0;
         client.maxPacketBytes = maxPacketBytes;
         client.all.forEach(w -> w.progressAt = now);
@@ -184,7 +184,7 @@ public final class ClientDeliveries {
         pump(w, now);
     }
 
-    /** Tells on any thread whether a token is that of a copy of QoS 1 or 2 that has not been written as of now. */
+    /** Returns on any thread whether a token is that of a copy of QoS 1 or 2 that has not been written as of now. */
     public LongPredicate unwritten(String name) {
         ClientWindows client = clients.get(name);
         return client == null ? token -> false : client.window(1).unwritten();
@@ -205,7 +205,7 @@ public final class ClientDeliveries {
 
     /** The broker drops the oldest of more than {@code queue} messages, and does not say so. */
     private void evictOldest(String name, ClientWindows client, int queue, long now) {
-        // the edge may not have heard yet of what the broker has written to a connected client
+        // the edge may not have been notified yet of what the broker has written to a connected client
         List<OutboundPublish> evicted = client.window(1).evictBeyond(client.connected ? 2 * queue : queue);
         droppedByBroker(evicted, now);
         if (!evicted.isEmpty()) {
@@ -305,7 +305,7 @@ public final class ClientDeliveries {
         return lagging;
     }
 
-    /** Hands nothing more to the broker; completes when the broker has taken what it was handed before. */
+    /** Passes nothing more to the broker; completes when the broker has accepted what was passed before. */
     public CompletableFuture<Void> end() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         end = done;
@@ -349,7 +349,7 @@ public final class ClientDeliveries {
         return evicted.stream().map(Evicted::message).toList();
     }
 
-    /** Gives a broker that keeps sessions as many copies as it may be taking, client by client in turn. */
+    /** With persistent sessions, passes the broker as many copies as may be in flight, client by client in turn. */
     private void schedule(long now) {
         for (String name = nextScheduled(); name != null; name = nextScheduled()) {
             ClientWindows client = clients.get(name);

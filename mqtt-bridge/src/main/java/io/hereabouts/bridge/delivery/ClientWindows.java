@@ -18,7 +18,7 @@ final class ClientWindows {
     /** For a queue that the broker bounds. */
     private static final int UNBOUNDED = 1 << 30;
 
-    /** HiveMQ goes through all its queues in 17 minutes; until then what has expired takes room there. */
+    /** HiveMQ goes through all its queues in 17 minutes; until then what has expired takes up space there. */
     private static final long REMOVED_MILLIS = 1_200_000;
 
     /** How often to look for what has expired: each time it looks at every copy. */
@@ -70,7 +70,7 @@ final class ClientWindows {
         return stalled;
     }
 
-    /** Forgets what has expired in a window that has no room for so many bytes more. Returns it. */
+    /** Evicts what has expired in a window that cannot hold so many more bytes. Returns it. */
     List<OutboundPublish> evictExpired(DeliveryWindow<OutboundPublish> w, long bytes, long now) {
         if (w.fits(bytes) || now - w.expiryCheckedAt < EXPIRY_CHECK_MILLIS) {
             return List.of();

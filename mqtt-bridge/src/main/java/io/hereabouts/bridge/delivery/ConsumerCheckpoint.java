@@ -6,19 +6,20 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * How far an edge has come with its Kafka topic. All records before {@code offset} are dealt with; those before
- * {@code read} are dealt with for all clients except the few that are behind. After a restart the edge reads on from
- * {@code offset}, and only the clients that were behind get anything from before {@code read} again. Immutable.
+ * An edge's checkpoint in its Kafka topic. All records before {@code offset} are processed; those before {@code read}
+ * are processed for all clients except the few that lag. After a restart the edge resumes at {@code offset}, and only
+ * the clients that lagged get anything from before {@code read} again. Immutable.
  *
- * @param offset from which reading goes on
+ * @param offset at which consumption resumes
  * @param read at least {@code offset}
- * @param watermarks what was seen before {@code offset}, as {@link DeliveryDeduplicator#watermarks} has it
- * @param lagging for each client that is behind, the offset before which it has everything. The key is the hash of the
- *     client id: two clients with the same hash both get again what one of them lacks
+ * @param watermarks the deduplication watermarks at {@code offset}, as {@link DeliveryDeduplicator#watermarks} encodes
+ *     them
+ * @param lagging for each lagging client, the offset before which it has everything. The key is the hash of the client
+ *     id: two clients with the same hash both get again what one of them lacks
  */
 record ConsumerCheckpoint(long offset, long read, String watermarks, Map<Integer, Long> lagging) {
 
-    /** The longest text that is written with an offset; by default Kafka takes little more. */
+    /** The longest metadata that is committed with an offset; by default Kafka accepts little more. */
     static final int MAX_CHARS = 4_000;
 
     private static final int RADIX = Character.MAX_RADIX;

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 /**
- * Passes messages to the broker within each client's window, and counts what becomes of them. Owned by the edge's
- * thread, but for the methods that report on a connection, which move there themselves.
+ * Passes messages to the broker within each client's window, and counts the outcomes. Owned by the edge's thread, but
+ * for the methods that report on a connection, which move there themselves.
  */
 public final class Deliveries implements SessionListener {
 

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consumes what routers and resolvers send to this edge, or the messages that other edges bridge to it. If sessions are kept, it
- * begins where the broker of the last run had everything, and records its own progress; otherwise it begins at the end,
- * because what was sent before concerns nobody. It has one thread, which hands over one batch at a time.
+ * Consumes what routers and resolvers send to this edge, or the messages that other edges bridge to it. With persistent
+ * sessions it resumes at the checkpoint of the last run, and commits its own checkpoints; otherwise it starts at the
+ * end, because earlier records have no recipient. It has one thread, which dispatches one batch at a time.
  */
 public final class DeliveryConsumer {
 
@@ -35,7 +35,7 @@ public final class DeliveryConsumer {
         /** Takes records in order; returns when the next ones may come. */
         BatchResult received(List<InboundRecord> records);
 
-        /** Told where an earlier run stopped, before anything is received. */
+        /** Receives the checkpoint of an earlier run, before anything is received. */
         default void resume(ConsumerCheckpoint from) {}
 
         /** Called with the offset at which the topic, if it has one partition, ends before anything is received. */
@@ -49,7 +49,7 @@ public final class DeliveryConsumer {
             return UncommittedOffsets.NONE;
         }
 
-        /** Nothing more is received; completes when all that is still handed over is stored. */
+        /** Nothing more is received; completes when all that is still being dispatched is stored. */
         default CompletableFuture<Void> end() {
             return CompletableFuture.completedFuture(null);
         }
@@ -166,14 +166,14 @@ public final class DeliveryConsumer {
             }
             processed = position();
         } catch (OffsetOutOfRangeException | NoOffsetForPartitionException e) {
-            LOG.warn("deliveries are missing: {}", e.getMessage());
+            LOG.warn("Deliveries were lost: {}", e.getMessage());
             records.gap();
             checkpoints.ifPresent(CheckpointWriter::gap);
             consumer.seekToBeginning(e.partitions());
         }
     }
 
-    /** Progress is recorded while there is no room, too. */
+    /** Checkpoints are committed under backpressure, too. */
     private boolean mayPoll() {
         CheckpointWriter.await(capacity, POLL);
         return checkpoints.map(p -> p.mayPoll(POLL)).orElse(true) && capacity.isDone();
@@ -186,7 +186,7 @@ public final class DeliveryConsumer {
                 .orElse(0);
     }
 
-    /** Whether all records before this offset of the topic, which has one partition, have been dealt with. */
+    /** Whether all records before this offset of the topic, which has one partition, have been processed. */
     public boolean hasRead(long offset) {
         return processed >= offset;
     }

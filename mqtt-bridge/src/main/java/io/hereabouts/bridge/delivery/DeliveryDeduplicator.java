@@ -5,13 +5,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Which deliveries this edge has had. The router sends those of one source partition in the order of its offsets, and
- * after a fail-over repeats from an earlier offset: so a high-water mark for each partition is enough. Owned by one
- * thread; any may ask how far it is.
+ * Deduplicates the deliveries to this edge. The router sends those of one source partition in the order of its offsets,
+ * and after a fail-over resends from an earlier offset: so a watermark for each partition is enough. Owned by one
+ * thread; any may read the watermarks.
  */
 final class DeliveryDeduplicator {
 
-    /** Leaves room in what Kafka takes with an offset. */
+    /** Stays below Kafka's limit on offset metadata. */
     private static final int MAX_WATERMARKS_CHARS = 3_500;
 
     private static final int RADIX = Character.MAX_RADIX;
@@ -29,7 +29,7 @@ final class DeliveryDeduplicator {
         return before != null && offset <= before;
     }
 
-    /** True the first time; false for a repeat. */
+    /** True the first time; false for a duplicate. */
     public boolean isNew(int generation, int partition, long offset) {
         if (isPast(generation, partition, offset)) {
             return false;
@@ -39,8 +39,8 @@ final class DeliveryDeduplicator {
     }
 
     /**
-     * The marks as text for {@link #restore}. With more than some hundred source partitions it is empty: a router's
-     * repeats are then not known as such after a restart.
+     * The watermarks as text for {@link #restore}. With more than some hundred source partitions it is empty: a
+     * router's duplicates are then not detected after a restart.
      */
     public String watermarks() {
         String text = highest.entrySet().stream()
@@ -52,7 +52,7 @@ final class DeliveryDeduplicator {
     }
 
     /**
-     * Begins with these marks.
+     * Begins with these watermarks.
      *
      * @throws IllegalArgumentException if that is not what {@link #watermarks} wrote
      */

@@ -159,8 +159,8 @@ public final class DeliveryDispatcher implements DeliveryConsumer.Records {
             } else if (record instanceof NeighborhoodStatus changed) {
                 statuses.changed(changed);
             } else {
-                throw new UndecodableException(
-                        "nothing for an edge: " + record.getSchema().getName());
+                throw new UndecodableException("unexpected record type for an edge: "
+                        + record.getSchema().getName());
             }
         } catch (UndecodableException e) {
             runtime.metrics().ignored("undecodable");

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The copies of one client, either those of QoS 0 or those of QoS 1 and 2. At most {@code window} are with the broker,
- * in order; the rest waits here, bounded in bytes. The broker says that it took a message even if its own queue then
- * drops it. So a message is forgotten only when the client has acknowledged it, or when the broker has written a later
- * one: what it passed over, it has dropped. Owned by one thread.
+ * in order; the rest waits here, bounded in bytes. The broker reports that it accepted a message even if its own queue
+ * then drops it. So a message is forgotten only when the client has acknowledged it, or when the broker has written a
+ * later one: what it skipped, it has dropped. Owned by one thread.
  *
  * @param <M> a message
  */
@@ -56,7 +56,7 @@ final class DeliveryWindow<M> {
      */
     public record Written<M>(@Nullable M message, List<M> skipped) {}
 
-    /** A message that may be handed to the broker now, under this token. */
+    /** A message that may be passed to the broker now, under this token. */
     public record Ready<M>(long token, M message) {}
 
     /** @param persistent whether {@code window} and {@code maxBytes} bound everything, including what is with the broker */
@@ -97,7 +97,7 @@ final class DeliveryWindow<M> {
     }
 
     /**
-     * A window for a broker that keeps nothing: what has no room there waits here.
+     * A window for in-memory sessions: what exceeds the window waits here.
      *
      * @param window how many may be with the broker, at least 1
      * @param windowBytes the broker gets no more once it has so many bytes
@@ -117,15 +117,15 @@ final class DeliveryWindow<M> {
     }
 
     /**
-     * A window for a broker that keeps sessions: messages wait with the broker, which gets them when it is the client's
-     * turn. {@link #enqueued} has to be called for each.
+     * A window for persistent sessions: messages wait with the broker, which gets them when it is the client's turn.
+     * {@link #enqueued} has to be called for each.
      *
      * @param queue how many there may be, at least 1
      * @param maxBytes how many bytes there may be
      * @param lastToken tokens grow from here
      * @param strip reduces a message that the broker has to what the edge still has to know of it
-     * @param budget shared by all clients; the edge reads no more from Kafka while it has no room
-     * @param scheduler shared by all clients; told how many messages the broker is taking
+     * @param budget shared by all clients; the edge reads no more from Kafka while it is exhausted
+     * @param scheduler shared by all clients; notified of how many messages the broker is taking
      */
     static <M> DeliveryWindow<M> bufferedInBroker(
             int queue,
@@ -179,10 +179,10 @@ final class DeliveryWindow<M> {
     }
 
     /**
-     * Forgets all but the last {@code most} messages that the broker has taken and not written: it has no room for
-     * more, and has dropped the oldest.
+     * Evicts all but the last {@code max} messages that the broker has taken and not written: its queue is full, and
+     * it has dropped the oldest.
      *
-     * @return what was forgotten, in order
+     * @return what was evicted, in order
      */
     public List<M> evictBeyond(int max) {
         List<M> evicted = new ArrayList<>(0);
@@ -199,15 +199,15 @@ final class DeliveryWindow<M> {
     }
 
     /**
-     * Forgets messages that only take room. Looks at every message.
+     * Evicts messages that will never be delivered. Looks at every message.
      *
      * @param expired whether a message that waits here is not to be delivered any more
      * @param removed whether the broker, which had taken the message and not written it, has it no longer
-     * @return what was forgotten, in order
+     * @return what was evicted, in order
      */
     public List<M> evict(Predicate<M> expired, Predicate<M> removed) {
         List<M> evicted = new ArrayList<>(0);
-        // where only what waits is bounded, the broker's messages take no room
+        // where only what waits is bounded, the broker's messages do not count
         if (bounds.persistent()) {
             inFlight.entrySet().removeIf(each -> {
                 InFlight<M> flight = each.getValue();
@@ -245,7 +245,7 @@ final class DeliveryWindow<M> {
         unwritten -= flight.written ? 0 : 1;
     }
 
-    /** Whether there is room for a message of so many bytes. */
+    /** Whether a message of so many bytes fits. */
     boolean fits(long bytes) {
         if (!bounds.persistent()) {
             return waitingBytes + bytes <= Math.min(bounds.maxBytes(), free.getAsLong());

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 /**
- * A message that a {@link DeliveryWindow} has given up.
+ * A message that a {@link DeliveryWindow} has evicted.
  *
  * @param written whether the broker has written it to the client
  */

@@ -2,7 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.schemas.avro.Publication;
 
-/** When a publication is no longer to be delivered. No state. */
+/** When a publication is no longer to be delivered. Stateless. */
 public final class Expiry {
 
     private static final long LONGEST_SECONDS = 0xFFFF_FFFFL;
@@ -10,10 +10,10 @@ public final class Expiry {
     private Expiry() {}
 
     /**
-     * When a publication expires. One that came over MQTT began to expire when its edge took it (MQTT 5 section
-     * 3.3.2.3.3), because it may have waited for Kafka since; a replayed one began when Kafka took it.
+     * When a publication expires. One that came over MQTT began to expire when its edge received it (MQTT 5 section
+     * 3.3.2.3.3), because it may have waited for Kafka since; a replayed one began when Kafka appended it.
      *
-     * @param appendedAt when Kafka took it, milliseconds since 1970
+     * @param appendedAt when Kafka appended it, milliseconds since 1970
      * @return milliseconds since 1970, or {@link Long#MAX_VALUE}
      */
     public static long of(Publication publication, long appendedAt) {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whose copy the broker gets next. The broker takes copies one after the other, and nothing can overtake what
- * it already has; so it gets few at a time, and publications and clients take turns for them. A publication for five
+ * it already has; so it gets few at a time, and publications and clients are scheduled in turn. A publication for five
  * clients does not wait for all copies of one that thousands get, nor a client with little traffic for one with much
  * (start-time fair queueing: Goyal, Vin and Cheng, 1996). A turn costs O(log n). Owned by one thread.
  */

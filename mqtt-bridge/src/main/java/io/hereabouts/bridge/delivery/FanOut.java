@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 
 /**
  * Finds the clients that get a publication, from the neighborhoods that it matched: one copy for each client, however
- * many of its subscriptions match. The cost is in proportion to the matching subscriptions. No state.
+ * many of its subscriptions match. The cost is in proportion to the matching subscriptions. Stateless.
  */
 public final class FanOut {
 

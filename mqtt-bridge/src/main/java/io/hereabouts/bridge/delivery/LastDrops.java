@@ -3,7 +3,7 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.bridge.runtime.LruCache;
 import java.util.Optional;
 
-/** The last drop for each client. Memory is bounded: what was used longest ago is forgotten. Owned by one thread. */
+/** The last drop for each client. Memory is bounded: the least recently used entry is evicted. Owned by one thread. */
 final class LastDrops {
 
     private static final long MAX_BYTES = 2L << 20;

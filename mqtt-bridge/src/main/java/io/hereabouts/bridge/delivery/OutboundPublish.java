@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A publication on its way to one client.
+ * A publication being delivered to one client.
  *
  * @param entity as published
  * @param expiresAt milliseconds since 1970, or {@link Long#MAX_VALUE}

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of the PUBLISH that brings a copy to its client (MQTT 5.0 §2.1.4, §3.3). No state. */
+/** The size of the PUBLISH that delivers a copy to its client (MQTT 5.0 §2.1.4, §3.3). Stateless. */
 final class PacketSize {
 
     /** What a packet or a property begins with. */

@@ -7,8 +7,7 @@ import java.util.Map;
  *
  * @param clients for each client that the broker does not have everything for, the offset of the first record that is
  *     missing
- * @param rerouting offset of the first record of which something is on its way to another edge; {@link Long#MAX_VALUE} if
- *     there is none
+ * @param rerouting offset of the first record that is being rerouted; {@link Long#MAX_VALUE} if there is none
  */
 record UncommittedOffsets(Map<String, Long> clients, long rerouting) {
 

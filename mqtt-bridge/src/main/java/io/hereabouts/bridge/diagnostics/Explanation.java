@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Explains why a client gets, or does not get, the publications about an entity. Follows them backwards through what
  * Kafka holds, from the client's subscriptions over its edge's interests and the filters in the entity's partition to
- * the router that applies them. Only reads. What becomes of a delivery in an edge is told by that edge's metrics. For
+ * the router that applies them. Only reads. What becomes of a delivery in an edge is shown by that edge's metrics. For
  * one thread.
  */
 public final class Explanation {
@@ -114,7 +114,7 @@ public final class Explanation {
     }
 
     /**
-     * Looks how things are now.
+     * Inspects the current state.
      *
      * @param topic the topic name that is published to; null for any
      * @param clock about as Kafka's
@@ -325,7 +325,7 @@ public final class Explanation {
         return subscriptions;
     }
 
-    /** Keeps the latest record of some keys only: an edge has no room for all that a large system holds. */
+    /** Keeps the latest record of some keys only: an edge lacks the memory for all that a large system holds. */
     private static Consumer<ConsumerRecord<byte[], byte[]>> latest(
             Map<String, ConsumerRecord<byte[], byte[]>> into, Predicate<byte[]> wanted) {
         return record -> {

@@ -32,9 +32,9 @@ import javax.naming.ldap.Rdn;
 
 /**
  * Admits clients by the security file, and disconnects them when the file or their token does not admit them any more.
- * Credentials are checked on separate threads; only after that does HiveMQ answer the CONNECT and disconnect an older
- * connection with the same client id. A client whose rights have changed has to begin a new session, because the old
- * rights granted what it had subscribed. Thread-safe.
+ * Credentials are checked on separate threads; only after that does HiveMQ acknowledge the CONNECT and disconnect an
+ * older connection with the same client id. A client whose ACL has changed has to begin a new session, because the old
+ * ACL authorized what it had subscribed. Thread-safe.
  */
 final class ConnectAuthenticator {
 

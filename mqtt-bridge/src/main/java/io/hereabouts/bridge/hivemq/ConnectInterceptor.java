@@ -161,7 +161,7 @@ final class ConnectInterceptor
     @Override
     public void onConnect(SimpleAuthInput input, SimpleAuthOutput output) {
         Optional<RefusedWill> refused = will(input.getConnectionInformation()).refused();
-        // with a security file only who is admitted is told what is wrong with a will
+        // with a security file only an admitted client learns what is wrong with a will
         if (refused.isEmpty() || connectAuthenticator.isPresent()) {
             admit(input, output);
         } else {

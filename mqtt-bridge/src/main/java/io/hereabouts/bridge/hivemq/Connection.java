@@ -81,7 +81,7 @@ final class Connection {
         return willDiscarded;
     }
 
-    /** Sets what another security extension allows the client, which is known when the client has been let in. */
+    /** Sets what another security extension allows the client, which is known when the client has been admitted. */
     synchronized void permissions(Permissions allowed) {
         permissions = allowed;
     }
@@ -102,7 +102,7 @@ final class Connection {
     }
 
     /**
-     * Notes the client's admission and rights, if the connection is still open and {@code first} succeeds; else returns
+     * Records the client's admission and ACL, if the connection is still open and {@code first} succeeds; else returns
      * false.
      */
     synchronized boolean admit(Admission admitted, Acl granted, BooleanSupplier first) {

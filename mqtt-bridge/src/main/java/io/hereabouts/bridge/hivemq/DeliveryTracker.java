@@ -76,7 +76,7 @@ final class DeliveryTracker implements ClientInterceptor {
 
         @Override
         public void failed(Throwable cause) {
-            LOG.error("PUBLISH to {} failed", client, cause);
+            LOG.error("Failed to send a PUBLISH to client {}", client, cause);
         }
     }
 }

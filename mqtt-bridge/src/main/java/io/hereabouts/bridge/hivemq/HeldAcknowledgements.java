@@ -26,7 +26,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Holds the PUBACKs and PUBRECs of one connection until Kafka has the publications; see {@link PublishInterceptor}. */
+/**
+ * Holds the PUBACKs and PUBRECs of one connection until Kafka has acknowledged the publications; see
+ * {@link PublishInterceptor}.
+ */
 final class HeldAcknowledgements
         implements PubackOutboundInterceptor, PubrecOutboundInterceptor, PubrelInboundInterceptor {
 

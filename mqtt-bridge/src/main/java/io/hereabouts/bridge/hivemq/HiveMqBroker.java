@@ -118,7 +118,7 @@ public final class HiveMqBroker implements Broker {
         try {
             return sdk().queues().add(message, NAMES.neighborhoodId(), token, () -> common(message));
         } catch (IllegalArgumentException e) {
-            LOG.warn("publication {} left out: {}", p.getPublicationId(), e.getMessage());
+            LOG.warn("Skipping publication {}: {}", p.getPublicationId(), e.getMessage());
             return CompletableFuture.completedStage(false);
         }
     }
@@ -126,7 +126,7 @@ public final class HiveMqBroker implements Broker {
     @Override
     public void pollQueue(String client) {
         var unused = sdk().queues().pollQueue(client).exceptionally(failure -> {
-            LOG.warn("HiveMQ does not look into the queue of {}: {}", client, failure.toString());
+            LOG.warn("HiveMQ failed to poll the queue of client {}: {}", client, failure.toString());
             return null;
         });
     }

@@ -19,7 +19,7 @@ public final class Interceptors {
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
-    /** Who lets clients in where there is no security file. */
+    /** Who admits clients where there is no security file. */
     public enum Admitting {
         /** The edge has to. */
         EDGE,
@@ -60,7 +60,7 @@ public final class Interceptors {
     }
 
     /**
-     * To be called in an {@code extensionStart} only; a HiveMQ that is starting lets no client in before that returns.
+     * To be called in an {@code extensionStart} only; a HiveMQ that is starting admits no client before that returns.
      * HiveMQ forgets the registrations when it stops the extension.
      *
      * @throws IllegalStateException if HiveMQ does not answer

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after sessions that outlive the edge where there is a security file: marks each with its user and rights, and
- * checks the mark when a client returns to a later run. Thread-safe.
+ * Protects persistent sessions where there is a security file: marks each with its user and ACL, and checks the marker
+ * when a client resumes it after a restart. Thread-safe.
  */
 final class PersistentSessionGuard {
 
@@ -38,9 +38,9 @@ final class PersistentSessionGuard {
     }
 
     /**
-     * A new session has begun, and the CONNACK is about to be sent. It waits until HiveMQ has stored the mark, so that
-     * the mark is there before anything is subscribed. Nothing else holds this CONNACK, because a will was stored
-     * before the client was admitted.
+     * A new session has begun, and the CONNACK is about to be sent. It waits until HiveMQ has stored the marker, so
+     * that it is there before anything is subscribed. Nothing else holds this CONNACK, because a will was stored before
+     * the client was admitted.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
     void onNewSession(Connection connection, ConnackOutboundOutput output) {
@@ -55,7 +55,7 @@ final class PersistentSessionGuard {
                 .whenComplete((stored, failure) -> {
                     if (failure != null) {
                         LOG.warn(
-                                "the session of {} will end with this run of the edge: {}",
+                                "Failed to mark the session of client {}; it will not survive a restart of the edge: {}",
                                 connection.client,
                                 failure.toString());
                     }

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the connections that a running HiveMQ had before the edge started. They have no gates: what they publish would
- * neither be checked nor reach Kafka. HiveMQ closes a connection when the DISCONNECT is written, which a client that
- * reads nothing puts off for ever; until then it is refused everything. Thread-safe.
+ * Closes the connections that a running HiveMQ had before the edge started. They have no interceptors: what they
+ * publish would neither be checked nor reach Kafka. HiveMQ closes a connection when the DISCONNECT is written, which a
+ * client that reads nothing delays indefinitely; until then all its packets are refused. Thread-safe.
  */
 final class PreexistingConnections implements PublishAuthorizer, SubscriptionAuthorizer {
 
@@ -44,7 +44,7 @@ final class PreexistingConnections implements PublishAuthorizer, SubscriptionAut
                 .toCompletableFuture();
     }
 
-    /** For a connection that the edge does not know; null if it is one that has had gates and has just ended. */
+    /** For a connection that the edge does not know; null if it is one that has had interceptors and has just ended. */
     @Nullable
     Authorizer authorizer(String client) {
         return closing.contains(client) ? this : null;

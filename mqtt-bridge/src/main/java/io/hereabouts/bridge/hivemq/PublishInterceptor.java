@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles PUBLISH packets. The inbound interceptor decides and returns at once, so that the client can send
- * many in a row; the interceptor of the outgoing acknowledgement holds it until Kafka has the publication. A held
- * acknowledgement can no longer become an error, and HiveMQ sends success when holding it times out: so if Kafka fails,
- * the client is disconnected, well before that. All exceptions are caught, because HiveMQ would answer them with
+ * Handles PUBLISH packets. The inbound interceptor decides and returns at once, so that the client can pipeline its
+ * messages; the interceptor of the outgoing acknowledgement holds it until Kafka has acknowledged the publication. A
+ * held acknowledgement can no longer become an error, and HiveMQ sends success when holding it times out: so if Kafka
+ * fails, the client is disconnected, well before that. All exceptions are caught, because HiveMQ would answer them with
  * success, too.
  */
 final class PublishInterceptor implements ClientInterceptor {
@@ -97,7 +97,7 @@ final class PublishInterceptor implements ClientInterceptor {
                 }
             } catch (RuntimeException | Error e) {
                 // errors too, such as a class that is missing: HiveMQ would never answer
-                LOG.error("PUBLISH of {} failed", connection.client, e);
+                LOG.error("Failed to process a PUBLISH from client {}", connection.client, e);
                 refuse(
                         publish,
                         output,
@@ -111,7 +111,9 @@ final class PublishInterceptor implements ClientInterceptor {
             return connection.mayPublish(publish.getTopic(), publish.getQos().getQosNumber(), publish.getRetain());
         }
 
-        /** HiveMQ delivers the message to its own clients as usual; it is acknowledged when Kafka has it, too. */
+        /**
+         * HiveMQ delivers the message to its own clients as usual; it is acknowledged when Kafka has stored it, too.
+         */
         private void bridge(PublishPacket publish, PublishInboundOutput output) {
             publishing
                     .rules()

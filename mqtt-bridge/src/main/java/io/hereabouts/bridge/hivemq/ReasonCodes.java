@@ -7,7 +7,7 @@ import com.hivemq.extension.sdk.api.packets.subscribe.SubackReasonCode;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.Arrays;
 
-/** Reason codes as HiveMQ's SDK has them; one that a packet may not carry becomes "unspecified error". No state. */
+/** Reason codes as HiveMQ's SDK has them; one that a packet may not carry becomes "unspecified error". Stateless. */
 final class ReasonCodes {
 
     private ReasonCodes() {}

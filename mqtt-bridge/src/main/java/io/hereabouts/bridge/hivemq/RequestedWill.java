@@ -7,10 +7,9 @@ import java.util.Optional;
 
 /**
  * The will in a CONNECT. HiveMQ publishes wills without calling the inbound interceptor and without its rule on topics
- * that begin with {@code $}, and would hand one about an entity to plain subscribers only. So a will is checked here
- * like a PUBLISH, and one about an entity is taken from HiveMQ. A will on a topic that is carried to other edges stays
- * with HiveMQ for the clients of this one. Whether the client may publish the will is decided later, when it is known
- * who the client is.
+ * that begin with {@code $}, and would deliver one about an entity to plain subscribers only. So a will is checked here
+ * like a PUBLISH, and one about an entity is taken from HiveMQ. A will on a bridged topic stays with HiveMQ for the
+ * clients of this one. Whether the client may publish the will is decided later, when it is known who the client is.
  *
  * @param refused why the will is refused, if it is
  * @param spatial the will, if it is about an entity and not refused

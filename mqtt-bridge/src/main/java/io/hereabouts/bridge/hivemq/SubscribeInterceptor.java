@@ -117,7 +117,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     pending.add(begin(decisions.get(i), filters.get(i)));
                 }
             } catch (RuntimeException e) {
-                LOG.error("SUBSCRIBE of {} failed", connection.client, e);
+                LOG.error("Failed to process a SUBSCRIBE from client {}", connection.client, e);
                 pending = Collections.nCopies(filters.size(), PendingFilter.decided(INTERNAL_ERROR));
             }
             int packetId = input.getSubscribePacket().getPacketId();

@@ -27,9 +27,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Stores the will of a CONNECT in Kafka before the client is told that it is connected. Only an authenticator can
- * refuse a CONNECT with a reason. Where another extension authenticates, the CONNACK is held instead, and a client
- * whose will cannot be stored is disconnected right after it. Thread-safe.
+ * Stores the will of a CONNECT in Kafka before the CONNACK is sent. Only an authenticator can refuse a CONNECT with a
+ * reason. Where another extension authenticates, the CONNACK is held instead, and a client whose will cannot be stored
+ * is disconnected right after it. Thread-safe.
  */
 final class WillInterceptor {
 
@@ -164,7 +164,7 @@ final class WillInterceptor {
         });
     }
 
-    /** Without a security file: lets the client in when its will is stored. */
+    /** Without a security file: admits the client when its will is stored. */
     void admit(Connection connection, SimpleAuthOutput output) {
         Async<SimpleAuthOutput> held = output.async(
                 asyncTimeout(),
@@ -187,7 +187,7 @@ final class WillInterceptor {
     }
 
     /**
-     * The client has been let in, by whatever extension. Makes sure that it may publish its will, and that Kafka has
+     * The client has been admitted, by whatever extension. Makes sure that it may publish its will, and that Kafka has
      * the will.
      */
     void accepted(Connection connection, ConnackOutboundOutput output) {

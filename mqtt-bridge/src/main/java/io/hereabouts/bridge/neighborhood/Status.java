@@ -10,7 +10,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.List;
 
 /**
- * The status of a neighborhood, as its clients are told.
+ * The status of a neighborhood, as it is sent to clients.
  *
  * @param neighborhood whose status it is
  * @param entities in its spatial filter

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What this edge knows of the neighborhoods that it holds, and which clients want to be told. A client subscribes to
- * {@code $hereabouts/neighborhoods/<neighborhood-id>}, or with wildcards, and is told the status of its own
- * neighborhoods: at once, and whenever it changes. Owned by one thread.
+ * What this edge knows of the neighborhoods that it holds, and which clients subscribe to their status. A client
+ * subscribes to {@code $hereabouts/neighborhoods/<neighborhood-id>}, or with wildcards, and receives the status of its
+ * own neighborhoods: at once, and whenever it changes. Owned by one thread.
  */
 final class StatusBoard {
 
@@ -24,7 +24,7 @@ final class StatusBoard {
      */
     public static final int MAX_FILTERS = 100;
 
-    /** Who tells clients. */
+    /** Sends statuses to clients. */
     public interface Output {
         /** @param neighborhoodId as the client named it */
         void send(String client, String topic, String neighborhoodId, byte[] json);
@@ -42,7 +42,7 @@ final class StatusBoard {
         this.output = output;
     }
 
-    /** The resolver has answered a request for the neighborhood. That tells nothing of references that are gone. */
+    /** The resolver has answered a request for the neighborhood. That says nothing about references that are gone. */
     public void resolved(Status status) {
         known.merge(
                 status.neighborhood(),
@@ -69,7 +69,7 @@ final class StatusBoard {
     }
 
     /**
-     * The client wants to be told of its neighborhoods whose status topics match the topic filter.
+     * The client subscribes to the status of its neighborhoods whose status topics match the topic filter.
      *
      * @return false if it has {@value #MAX_FILTERS} topic filters already; then nothing has changed
      */
@@ -82,7 +82,7 @@ final class StatusBoard {
         return true;
     }
 
-    /** The broker has stored the topic filter: tells the client the status of its neighborhoods that match. */
+    /** The broker has stored the topic filter: sends the client the status of its neighborhoods that match. */
     public void stored(String client, TopicFilter filter) {
         wanted.computeIfAbsent(client, c -> new HashMap<>()).put(filter, true);
         Set<Name> sent = new HashSet<>();
@@ -143,7 +143,7 @@ final class StatusBoard {
 
     /**
      * A neighborhood under the id that a client gave it. Several subscriptions may have it in common; the client is
-     * told once.
+     * notified once.
      */
     private record Name(String client, NeighborhoodId neighborhood, Optional<String> id) {
         static Name of(Subscription subscription) {

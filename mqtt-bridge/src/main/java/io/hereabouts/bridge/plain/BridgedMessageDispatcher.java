@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands messages without an entity from other edges to this edge's clients. Messages from this edge are left out,
- * because its clients have them. The broker calls no interceptor for what it is handed here, so it is not carried on.
- * For one thread.
+ * Delivers messages without an entity from other edges to this edge's clients. Messages from this edge are skipped,
+ * because its clients have them. The broker calls no interceptor for these messages, so they are not bridged again. For
+ * one thread.
  */
 final class BridgedMessageDispatcher implements DeliveryConsumer.Records {
 
@@ -63,7 +63,7 @@ final class BridgedMessageDispatcher implements DeliveryConsumer.Records {
                 received(record, published);
             } catch (UndecodableException | IllegalArgumentException e) {
                 metrics.ignored("undecodable");
-                LOG.warn("message left out: {}", e.getMessage());
+                LOG.warn("Skipping a bridged message: {}", e.getMessage());
             }
         }
         // the next batch is read while the broker takes this one
@@ -93,7 +93,7 @@ final class BridgedMessageDispatcher implements DeliveryConsumer.Records {
     private void onPublished(Publication message, @Nullable Throwable failure) {
         if (failure != null) {
             metrics.dropped(DropReason.NOT_BRIDGED, message.getQos());
-            LOG.warn("the broker did not take a message on {}: {}", message.getTopic(), failure.toString());
+            LOG.warn("Failed to deliver a bridged message on {}: {}", message.getTopic(), failure.toString());
         }
         if (message.getRetain()) {
             retained.written(message.getTopic(), clock.millis());

@@ -8,7 +8,7 @@ import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 
-/** Exchanges the messages without entity on {@code bridge.topics} with the other edges. No state. */
+/** Exchanges the messages without entity on {@code bridge.topics} with the other edges. Stateless. */
 public final class BridgedMessages {
 
     private BridgedMessages() {}

@@ -30,7 +30,7 @@ final class MessageWriter implements Publishing.BridgedSink {
     private record Target(String kafkaTopic, int partitions) {}
 
     /**
-     * @param retained told of each message to be retained, because the broker retains it by itself meanwhile
+     * @param retained notified of each message to be retained, because the broker retains it by itself meanwhile
      * @param publications whose buffer limit for QoS 0 is shared
      */
     MessageWriter(

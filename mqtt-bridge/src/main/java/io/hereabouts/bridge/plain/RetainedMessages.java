@@ -10,11 +10,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retained messages on carried topics, which are about no entity, as Kafka has them; and the topics on which the
- * broker may have something else. The broker retains by itself: at once what its own clients publish, and what comes
- * from other edges when it comes. If two edges retain messages on one topic at the same time, they may end with
- * different ones. Therefore each topic on which something was written is in doubt until it has been quiet for a while,
- * and then the broker gets what Kafka says. Thread-safe; time is an argument in milliseconds since 1970.
+ * The retained messages on bridged topics, which are about no entity, as Kafka has them; and the topics on which the
+ * broker may differ. The broker retains by itself: at once what its own clients publish, and what comes from other
+ * edges when it comes. If two edges retain messages on one topic at the same time, they may end with different ones.
+ * Therefore each topic on which something was written is marked dirty until it has been quiet for a while, and then the
+ * broker is reconciled with Kafka. Thread-safe; time is an argument in milliseconds since 1970.
  */
 final class RetainedMessages {
 
@@ -38,7 +38,7 @@ final class RetainedMessages {
         return new RetainedKey(topic, "");
     }
 
-    /** Kafka says that this is retained. */
+    /** Applies a retained message read from Kafka. */
     public void put(Retained next, long now) {
         String topic = next.key().topic();
         count(next, 1);
@@ -46,7 +46,7 @@ final class RetainedMessages {
         written(topic, now);
     }
 
-    /** Kafka says that nothing is. */
+    /** Applies a tombstone read from Kafka. */
     public void clear(String topic, long now) {
         count(last.remove(topic), -1);
         written(topic, now);
@@ -69,8 +69,8 @@ final class RetainedMessages {
     }
 
     /**
-     * The topics in doubt that have been quiet up to now, each with what to tell {@link #settled} when the broker has
-     * what Kafka says.
+     * The dirty topics that have been quiet up to now, each with what to pass to {@link #settled} when the broker has
+     * been reconciled.
      */
     public Map<String, Long> due(long now) {
         Map<String, Long> due = new HashMap<>();
@@ -83,7 +83,7 @@ final class RetainedMessages {
     }
 
     /**
-     * The broker has what Kafka says; unless something was written meanwhile, there is no doubt any more.
+     * The broker has been reconciled; unless something was written meanwhile, the topic is no longer dirty.
      *
      * @param at as {@link #due} has it
      */

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the Kafka topic of retained messages, and has the broker retain what it says: everything before there are
- * clients, and later each topic on which the broker may have something else ({@link RetainedMessages}). The order of
- * the Kafka topic decides, on every edge. One thread.
+ * Follows the Kafka topic of retained messages, and reconciles the broker with it: everything before there are clients,
+ * and later each topic on which the broker may differ ({@link RetainedMessages}). The order of the Kafka topic decides,
+ * on every edge. One thread.
  */
 final class RetainedMessagesReader {
 
@@ -96,7 +96,7 @@ final class RetainedMessagesReader {
         }
     }
 
-    /** Gives the broker what Kafka says of these topics. */
+    /** Reconciles the broker with Kafka on these topics. */
     private void settle(Map<String, Long> topics) {
         List<CompletableFuture<?>> batch = new ArrayList<>();
         for (Map.Entry<String, Long> each : topics.entrySet()) {
@@ -124,7 +124,7 @@ final class RetainedMessagesReader {
         try {
             return broker.retain(last.publication(), last.expiresAt()).toCompletableFuture();
         } catch (IllegalArgumentException e) {
-            LOG.warn("{} is not retained: {}", last, e.getMessage());
+            LOG.warn("Failed to retain {}: {}", last, e.getMessage());
             return CompletableFuture.completedFuture(null);
         }
     }

@@ -7,13 +7,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 
 /**
- * What the PUBREC of each QoS 2 PUBLISH waits for, kept by session from the PUBLISH to its PUBREL: until Kafka has the
- * publication; for ever if it was refused; not at all if HiveMQ alone deals with it.
+ * What the PUBREC of each QoS 2 PUBLISH waits for, kept by session from the PUBLISH to its PUBREL: until Kafka has
+ * acknowledged the publication; forever if it was refused; not at all if HiveMQ alone deals with it.
  *
- * <p>HiveMQ notes each packet id that it has received. If the session sends the PUBLISH again, on whatever connection,
- * HiveMQ answers with success and does not call the inbound interceptor, so that PUBREC has to wait for the same.
- * HiveMQ keeps its notes even when a session ends: a PUBREC for a packet id that is not here answers a PUBLISH that
- * nobody has taken. Thread-safe.
+ * <p>HiveMQ records each packet id that it has received. If the session sends the PUBLISH again, on whatever
+ * connection, HiveMQ answers with success and does not call the inbound interceptor, so that PUBREC has to wait for the
+ * same. HiveMQ keeps these ids even when a session ends: a PUBREC for a packet id that is not here answers a PUBLISH
+ * that was never accepted. Thread-safe.
  */
 public final class PendingPubrecs {
 
@@ -21,7 +21,7 @@ public final class PendingPubrecs {
 
     private final Optional<UnreleasedIds> onDisk;
 
-    /** @param onDisk is told whenever a packet id is done with */
+    /** @param onDisk is notified whenever a packet id is released */
     PendingPubrecs(Optional<UnreleasedIds> onDisk) {
         this.onDisk = onDisk;
     }
@@ -75,7 +75,7 @@ public final class PendingPubrecs {
     /**
      * The publication-id for a QoS 2 PUBLISH: the one that an earlier process gave it, else the fresh one.
      *
-     * @param checksum of the message, to tell it from another with the same packet id
+     * @param checksum of the message, to distinguish it from another with the same packet id
      */
     public String publicationId(String client, int packetId, IntSupplier checksum, String fresh) {
         return onDisk.map(ids -> ids.idOf(client, packetId, checksum.getAsInt(), fresh))

@@ -18,7 +18,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 
 /**
  * Writes publications to Kafka, to one generation at a time. Those of one entity are written in the order in which they
- * are handed in. Nobody waits for publications of QoS 0, so those on their way are bounded in bytes. Thread-safe; never
+ * are submitted. Nobody waits for publications of QoS 0, so those in flight are bounded in bytes. Thread-safe; never
  * blocks.
  */
 public final class PublicationWriter {
@@ -30,7 +30,7 @@ public final class PublicationWriter {
     private final Qos0BufferLimit qos0;
     private volatile Target target;
 
-    /** Publications of a generation, and how many are on their way to it. */
+    /** Publications of a generation, and how many are in flight to it. */
     private static final class Target {
         final String topic;
         final Generation generation;
@@ -71,7 +71,7 @@ public final class PublicationWriter {
     /**
      * From now on publications go to another generation. For one thread.
      *
-     * @return done when Kafka has, or has refused, all that was handed in before
+     * @return done when Kafka has acknowledged or refused all that was submitted before
      */
     public CompletableFuture<Void> switchTo(TopicCatalogue topics) {
         Target before = target;
@@ -113,8 +113,8 @@ public final class PublicationWriter {
     }
 
     /**
-     * Sends a publication to the router again, for another member of a shared subscription. Above QoS 0 it is retried
-     * until Kafka has it.
+     * Reroutes a publication, for another member of a shared subscription. Above QoS 0 it is retried until Kafka
+     * acknowledges it.
      */
     public CompletableFuture<Void> reroute(int qos, EntityId entity, byte[] publication, RerouteHeader header) {
         List<Header> headers = List.of(new RecordHeader(RerouteHeader.HEADER, header.bytes()));

@@ -87,7 +87,7 @@ public final class Publishing {
      * Writes a message; completes when Kafka has it, or exceptionally when it does not.
      *
      * @param qos how it is written, which may differ from the QoS in the message: 0 fails at once if the buffer is
-     *     full, 1 after {@code edge.publish-timeout}, 2 is retried until Kafka has it
+     *     full, 1 after {@code edge.publish-timeout}, 2 is retried until Kafka acknowledges it
      * @param entity empty for a message on a bridged topic
      */
     public CompletableFuture<Void> write(int qos, Optional<EntityId> entity, Publication publication) {

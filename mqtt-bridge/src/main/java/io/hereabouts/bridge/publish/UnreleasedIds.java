@@ -17,15 +17,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps on disk the {@code publication-id} of each QoS 2 PUBLISH, from before it goes to Kafka until its PUBREL. A
- * publisher that has no PUBREC sends the PUBLISH again (MQTT 5 §4.4). An edge that has started since cannot know whether
- * Kafka has it, and so takes it again: under the same id, by which subscribers tell the repeat.
+ * publisher that has no PUBREC sends the PUBLISH again (MQTT 5 §4.4). An edge that has started since cannot know
+ * whether Kafka has it, and so accepts it again: under the same id, by which subscribers detect the duplicate.
  *
- * <p>The file is a table of slots, each used again when it is free. It is never forced to disk: it outlives the process,
+ * <p>The file is a table of slots, each reused when it is free. It is never forced to disk: it outlives the process,
  * and perhaps not the machine. Where it cannot be written, publishing goes on without it. Thread-safe.
  */
 final class UnreleasedIds implements AutoCloseable {
 
-    /** Nothing tells of a session that expires, so what those have left stays until its slots are needed. */
+    /** Session expiry is not reported, so what an expired session has left stays until its slots are needed. */
     static final int SLOTS = 1 << 17;
 
     private static final Logger LOG = LoggerFactory.getLogger(UnreleasedIds.class);
@@ -49,7 +49,7 @@ final class UnreleasedIds implements AutoCloseable {
     }
 
     /**
-     * Reads what an earlier process has left in this folder, if anything.
+     * Reads what an earlier process has left in this directory, if anything.
      *
      * @throws UncheckedIOException if the file cannot be made or read
      */
@@ -64,7 +64,7 @@ final class UnreleasedIds implements AutoCloseable {
             }
             return ids;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot open " + path + ": " + e, e);
+            throw new UncheckedIOException("Cannot open " + path + ": " + e, e);
         }
     }
 
@@ -113,7 +113,7 @@ final class UnreleasedIds implements AutoCloseable {
         return evicted.slot;
     }
 
-    /** The client is done with a packet id. To be called before it is told so. */
+    /** The client is done with a packet id. To be called before that is acknowledged. */
     public synchronized void released(String client, int packetId) {
         remove(hash(client), packetId);
     }
@@ -153,7 +153,9 @@ final class UnreleasedIds implements AutoCloseable {
             failing = false;
         } catch (IOException e) {
             if (!failing) {
-                LOG.warn("after a restart, repeats of QoS 2 may have another publication-id: {}", e.toString());
+                LOG.warn(
+                        "Failed to persist a QoS 2 publication-id; after a restart, duplicates may have another one: {}",
+                        e.toString());
             }
             failing = true;
         }

@@ -12,8 +12,8 @@ import java.util.Set;
 
 /**
  * The last publication of each topic name and entity that came to this edge when it was published, not as a retained
- * one, and the neighborhoods that it came for. Beyond 64 MiB those that were used longest ago are forgotten, because
- * only the last seconds matter. Owned by one thread.
+ * one, and the neighborhoods that it came for. Beyond 64 MiB the least recently used are evicted, because only the last
+ * seconds matter. Owned by one thread.
  */
 final class LastDeliveredPositions {
 

@@ -34,13 +34,13 @@ public final class Retained {
      * What a record of {@code retained} says.
      *
      * @param framed the record of {@code publications} as it is; not to be changed afterwards
-     * @param appendedAt when Kafka took it, milliseconds since 1970
+     * @param appendedAt when Kafka appended it, milliseconds since 1970
      */
     public static Retained of(RetainedKey key, SourcePosition position, byte[] framed, long appendedAt)
             throws UndecodableException {
         Publication publication = Framing.decode(framed, Publication.class);
         if (!publication.getTopic().equals(key.topic())) {
-            throw new UndecodableException("a publication to another topic than its key says");
+            throw new UndecodableException("the publication's topic name does not match its key");
         }
         return new Retained(key, position, framed, Expiry.of(publication, appendedAt));
     }

@@ -19,9 +19,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands retained publications to subscriptions that did not get them when they were published, and never an older one
- * after a newer one of the same topic name and entity. {@link RetainedFeed} finds the candidates where the Kafka topics
- * are read; what has been delivered is known here. Decides only. Owned by the edge's thread.
+ * Delivers retained publications to subscriptions that did not get them when they were published, and never an older
+ * one after a newer one of the same topic name and entity. {@link RetainedFeed} finds the candidates where the Kafka
+ * topics are read; what has been delivered is known here. Has no I/O. Owned by the edge's thread.
  */
 final class RetainedDeliveries {
 
@@ -80,7 +80,7 @@ final class RetainedDeliveries {
      * neighborhoods.
      */
     public void live(String entity, Publication publication, SourcePosition position, List<Long> handles) {
-        // also if it is not retained: an older one that is may be on its way here
+        // also if it is not retained: an older one that is may be in flight
         if (publication.getRetain() || !table.isEmpty()) {
             live.record(new RetainedKey(publication.getTopic(), entity), position, handles, ++clock);
         }
@@ -100,7 +100,7 @@ final class RetainedDeliveries {
     }
 
     /**
-     * Forgets ended subscriptions if there are many, and tells the reader which neighborhoods matter.
+     * Forgets ended subscriptions if there are many, and notifies the reader of the relevant neighborhoods.
      *
      * @param neighborhoods those that there are subscriptions to
      */

@@ -20,14 +20,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Finds the retained publications that may have to be handed out, and to whom. There are two occasions: a subscription
- * is new, or an entity has come into a neighborhood. On each, all that is retained is a candidate, and so is what comes
- * to be retained within a time of grace: it may have been published and routed before the occasion, and reach the Kafka
+ * Finds the retained publications that may have to be delivered, and to whom. There are two triggers: a subscription is
+ * new, or an entity has come into a neighborhood. On each, all that is retained is a candidate, and so is what comes to
+ * be retained within a grace period: it may have been published and routed before the trigger, and reach the Kafka
  * topic of retained publications only now.
  *
  * <p>A candidate waits until all that was published before it has been routed and has reached this edge. Then it is
- * known whether the subscription got it when it was published, and nothing older can come after it. Decides only; time
- * is an argument in milliseconds. Owned by the thread that reads the Kafka topics.
+ * known whether the subscription got it when it was published, and nothing older can come after it. Has no I/O; time is
+ * an argument in milliseconds. Owned by the thread that reads the Kafka topics.
  */
 final class RetainedFeed {
 
@@ -87,8 +87,7 @@ final class RetainedFeed {
     }
 
     /**
-     * The neighborhoods whose entities have to be known for the new subscriptions, and for those in their time of
-     * grace.
+     * The neighborhoods whose entities have to be known for the new subscriptions, and for those in their grace period.
      */
     public Set<NeighborhoodId> neighborhoods() {
         Set<NeighborhoodId> all = new HashSet<>();
@@ -163,7 +162,7 @@ final class RetainedFeed {
         }
     }
 
-    /** Forgets occasions whose time of grace is over, and new subscriptions if nothing was retained all that time. */
+    /** Forgets triggers whose grace period is over, and new subscriptions if nothing was retained all that time. */
     public void tick(long now) {
         recent.removeIf(each -> each.until() <= now);
         arrivals.removeIf(each -> each.until() <= now);

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the records of {@code retained} into the table, and notices those in the wrong order. Owned by the thread that
- * reads them.
+ * Applies the records of {@code retained} to the table, and detects those out of order. Owned by the thread that reads
+ * them.
  */
 final class RetainedLog {
 
@@ -22,13 +22,13 @@ final class RetainedLog {
     private final Runnable undecodable;
     private final Set<RetainedKey> outOfOrder = new LinkedHashSet<>();
 
-    /** @param undecodable told of each record that cannot be read and is left out */
+    /** @param undecodable notified of each record that cannot be read and is skipped */
     RetainedLog(RetainedTable table, Runnable undecodable) {
         this.table = table;
         this.undecodable = undecodable;
     }
 
-    /** Brings a record into the table, and tells the feed. */
+    /** Applies a record to the table, and notifies the feed. */
     void apply(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed) {
         try {
             RetainedKey key = RetainedKey.parse(record.key());
@@ -40,7 +40,7 @@ final class RetainedLog {
         } catch (UndecodableException e) {
             undecodable.run();
             LOG.warn(
-                    "a retained publication in {}-{} at {} is left out: {}",
+                    "Skipping the retained publication in {}-{} at offset {}: {}",
                     record.topic(),
                     record.partition(),
                     record.offset(),
@@ -61,7 +61,7 @@ final class RetainedLog {
             return table.clear(key, position);
         }
         if (isUnknown) {
-            throw new UndecodableException("it does not say where in publications it is from");
+            throw new UndecodableException("its position in publications is missing");
         }
         Retained next = Retained.of(key, position, record.value(), record.timestamp());
         Change change = table.put(next);

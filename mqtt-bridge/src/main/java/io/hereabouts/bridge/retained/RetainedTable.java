@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last retained publication of each topic name and entity. Last by the order of {@code publications}: when two
  * edges write under one key, {@code retained} may have them the other way round, and what comes late but is older is
- * not taken. Changed and walked through by one thread, which reads the Kafka topic; any thread may ask whether there is
- * room and what a key has.
+ * not taken. Modified and iterated by one thread, which reads the Kafka topic; any thread may ask whether the limit is
+ * reached and what a key has.
  */
 final class RetainedTable {
 
@@ -139,7 +139,7 @@ final class RetainedTable {
         return bytes.get();
     }
 
-    /** Reserves memory for what is on its way to Kafka; a negative number frees it. For any thread. */
+    /** Reserves memory for what is in flight to Kafka; a negative number frees it. For any thread. */
     public void reserve(long delta) {
         reserved.addAndGet(delta);
     }

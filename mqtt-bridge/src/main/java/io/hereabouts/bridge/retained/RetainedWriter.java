@@ -34,7 +34,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
     /**
      * @param producer for what has to be written again
      * @param topic {@code retained}
-     * @param table where memory is reserved for what is on its way
+     * @param table where memory is reserved for what is in flight
      */
     public RetainedWriter(PublicationWriter publications, EdgeProducer producer, String topic, RetainedTable table) {
         this.publications = publications;
@@ -49,9 +49,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
         return table.hasCapacity(key, framed);
     }
 
-    /**
-     * Completes when Kafka has the publication and the record about it in {@code retained}.
-     */
+    /** Completes when Kafka has acknowledged the publication and the record about it in {@code retained}. */
     @Override
     public CompletableFuture<Void> write(int qos, EntityId entity, Publication message) {
         byte[] publication = Framing.encode(message);
@@ -63,7 +61,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
                 .write(qos, entity, publication, (sender, at, done) -> {
                     if (at.offset() < 0) {
                         done.completeExceptionally(
-                                new InvalidOffsetException("Kafka does not say where the publication is"));
+                                new InvalidOffsetException("Kafka returned no offset for the publication"));
                         return;
                     }
                     sender.send(record(key, at, clears ? null : publication), (offset, failure) -> {
@@ -86,7 +84,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
         producer.send(record(key, at, publication), (offset, failure) -> {
             if (failure != null) {
                 LOG.warn(
-                        "{} has an older publication than it should, until an edge starts: {}",
+                        "Failed to reconcile {}; it holds a stale publication until an edge starts: {}",
                         topic,
                         failure.toString());
             }

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out up to where publications have been routed and have reached this edge. A router commits an offset only when
- * Kafka has all deliveries of what comes before it. So once this edge has read its Kafka topic to where it ended after
- * such a commit, nothing new can come from before the committed offset. A delivery that has come shows the same,
- * sooner. For one thread.
+ * Tracks the watermark up to which publications have been routed and have reached this edge. A router commits an offset
+ * only when Kafka has acknowledged all deliveries of what comes before it. So once this edge has read its Kafka topic
+ * to where it ended after such a commit, nothing new can come from before the committed offset. A received delivery
+ * advances the watermark sooner. For one thread.
  */
 final class RoutingWatermark implements AutoCloseable {
 
@@ -81,7 +81,7 @@ final class RoutingWatermark implements AutoCloseable {
                 reached();
             }
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("how far publications are routed is not known now: {}", e.toString());
+            LOG.debug("Failed to fetch the routing watermark: {}", e.toString());
         }
     }
 

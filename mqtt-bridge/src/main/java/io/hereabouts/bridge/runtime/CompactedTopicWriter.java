@@ -10,8 +10,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a compacted Kafka topic should hold under the keys of this edge. The last value of a key is sent again until
- * Kafka has it; an older one never overtakes it. Owned by the thread behind {@code owner}.
+ * Writes the desired values of this edge's keys to a compacted Kafka topic. The last value of a key is sent again until
+ * Kafka acknowledges it; an older one never overtakes it. Owned by the thread behind {@code owner}.
  */
 public final class CompactedTopicWriter {
 
@@ -38,7 +38,7 @@ public final class CompactedTopicWriter {
      * The key is to have this value.
      *
      * @param value null removes the key
-     * @param stored run by the owner once Kafka has this value or a later one
+     * @param stored run by the owner once Kafka has acknowledged this value or a later one
      */
     public void put(int partition, byte[] key, byte @Nullable [] value, Runnable stored) {
         Desired entry = wanted.computeIfAbsent(ByteBuffer.wrap(key), k -> new Desired());
@@ -49,7 +49,7 @@ public final class CompactedTopicWriter {
         send(key, entry);
     }
 
-    /** Sends nothing for the key any more, whatever it has in Kafka; what is on its way may still arrive. */
+    /** Sends nothing for the key any more, whatever it has in Kafka; what is in flight may still arrive. */
     public void forget(byte[] key) {
         wanted.remove(ByteBuffer.wrap(key));
     }
@@ -63,7 +63,7 @@ public final class CompactedTopicWriter {
         }
     }
 
-    /** How many keys have a value that Kafka has not taken yet. */
+    /** How many keys have a value that Kafka has not acknowledged yet. */
     public int unacknowledged() {
         return wanted.size();
     }

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that owns an edge's state: what is handed to {@link #execute} runs there, one after the other. Nothing
- * that runs there may wait.
+ * The thread that owns an edge's state: tasks submitted to {@link #execute} run there sequentially. Nothing that runs
+ * there may block.
  */
 public final class EdgeLoop implements Executor, AutoCloseable {
 
@@ -52,7 +52,7 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         try {
             thread.execute(() -> guarded(task));
         } catch (RejectedExecutionException e) {
-            LOG.debug("edge is closed, a task is left out");
+            LOG.debug("Skipping a task: the edge is closed");
         }
     }
 
@@ -70,7 +70,7 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         try {
             task.run();
         } catch (RuntimeException e) {
-            LOG.error("bug in the edge, it goes on", e);
+            LOG.error("Unexpected error on the edge's thread; continuing", e);
         }
     }
 

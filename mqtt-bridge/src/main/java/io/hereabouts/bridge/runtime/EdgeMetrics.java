@@ -112,7 +112,7 @@ public final class EdgeMetrics {
         counter("hereabouts.edge.duplicates", "", "", "", "").increment();
     }
 
-    /** What came from Kafka and could not be read or dealt with, or is of a deposed router task. */
+    /** What came from Kafka and could not be read or processed, or is from a fenced router task. */
     public void ignored(String reason) {
         count("hereabouts.edge.ignored", "reason", reason);
     }
@@ -122,7 +122,7 @@ public final class EdgeMetrics {
         count("hereabouts.edge.leases.lost", "reason", reason);
     }
 
-    /** A client's subscriptions differed between broker, edge and Kafka, and have been repaired. */
+    /** A client's subscriptions differed between broker, edge and Kafka, and have been reconciled. */
     public void reconciled(String kind) {
         count("hereabouts.edge.reconciled", "kind", kind);
     }
@@ -137,7 +137,7 @@ public final class EdgeMetrics {
         count("hereabouts.edge.wills", "outcome", outcome);
     }
 
-    /** A client was to be told what became of its neighborhood. */
+    /** A client was due to receive the status of its neighborhood. */
     public void status(String outcome) {
         count("hereabouts.edge.statuses", "outcome", outcome);
     }

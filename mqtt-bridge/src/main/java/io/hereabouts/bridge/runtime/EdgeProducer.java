@@ -61,13 +61,14 @@ public final class EdgeProducer implements AutoCloseable {
             if (e instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
-            throw new IllegalStateException("Kafka topics cannot be written to: " + e.getMessage(), e);
+            throw new IllegalStateException("Cannot write to Kafka topics: " + e.getMessage(), e);
         }
     }
 
     /**
      * As {@link #open}, but a record that Kafka has not acknowledged is sent again until this is closed. Its results do
-     * not count as Kafka's health, because a record that Kafka takes at last does not show that Kafka answers in time.
+     * not count as Kafka's health, because a record that Kafka acknowledges eventually does not show that Kafka answers
+     * in time.
      */
     public static EdgeProducer openWithoutTimeout(KafkaConnection kafka, String clientId, List<String> topics) {
         return open(kafka, clientId, NO_TIMEOUT, topics, new KafkaHealth());
@@ -78,7 +79,7 @@ public final class EdgeProducer implements AutoCloseable {
         return producer.partitionsFor(topic).size();
     }
 
-    /** Told once what became of a record, by a thread of the producer or by the one that sent it. */
+    /** Notified once of the outcome of a record, by a thread of the producer or by the one that sent it. */
     public interface Acknowledged {
         /**
          * @param offset of the record; negative if Kafka has it but does not say where
@@ -118,8 +119,7 @@ public final class EdgeProducer implements AutoCloseable {
     }
 
     /**
-     * Waits until one more topic can be written to; false if Kafka does not say where it is. For a thread that can
-     * wait.
+     * Waits until one more topic can be written to; false if its metadata is unavailable. For a thread that can wait.
      */
     public boolean fetchMetadata(String topic) throws InterruptedException {
         try {

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 public record EdgeProducers(
         EdgeProducer publications, EdgeProducer qos2, EdgeProducer control, BooleanSupplier kafkaDown) {
 
-    /** @throws IllegalStateException if Kafka does not answer */
+    /** @throws IllegalStateException if Kafka is unavailable */
     public static EdgeProducers open(EdgeRuntime runtime, Generations generations) {
         KafkaConnection kafka = runtime.config().kafka();
         TopicCatalogue topics = runtime.config().topics();

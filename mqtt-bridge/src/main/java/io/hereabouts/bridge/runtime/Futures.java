@@ -6,7 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for results on threads that may block. No state. */
+/** Waits for results on threads that may block. Stateless. */
 public final class Futures {
 
     private Futures() {}

@@ -6,7 +6,7 @@ import org.apache.kafka.common.errors.RetriableException;
 /**
  * Whether Kafka is known to be down: from the first write that it did not answer in time to the first that it did. A
  * record that Kafka refuses for what it is, such as its size, says nothing about the others; nor does a full buffer.
- * While it is down, somebody must go on trying: the edge's lease does. Thread-safe.
+ * While it is down, the renewals of the edge's lease act as the probe. Thread-safe.
  */
 final class KafkaHealth {
 

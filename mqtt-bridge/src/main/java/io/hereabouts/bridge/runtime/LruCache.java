@@ -7,7 +7,7 @@ import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded map that forgets what was used longest ago. It is for keys that clients choose, who could otherwise fill
+ * A bounded map that evicts the least recently used entry. It is for keys that clients choose, who could otherwise fill
  * the memory with long names. Owned by one thread.
  */
 public final class LruCache<K, V> {

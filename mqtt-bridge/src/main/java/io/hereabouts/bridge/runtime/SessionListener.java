@@ -45,7 +45,7 @@ public interface SessionListener {
     default void sessionEnded(String client, long now) {}
 
     /**
-     * The clients that it keeps state for; connected ones may be left out. The broker does not report that a session
+     * The clients that it keeps state for; connected ones may be omitted. The broker does not report that a session
      * expires, so it is asked about these.
      */
     default Collection<String> clients() {

@@ -109,7 +109,7 @@ public final class AccessControl implements AutoCloseable {
      * Checks credentials on another thread.
      *
      * @param address where they come from
-     * @return false if too many are being checked; {@code told} is not called then
+     * @return false if too many are being checked; {@code callback} is not called then
      */
     public boolean check(Credentials credentials, String address, Consumer<AuthenticationResult> callback) {
         return executor.submit(address, () -> {
@@ -117,7 +117,7 @@ public final class AccessControl implements AutoCloseable {
             try {
                 outcome = Authentication.check(policy, credentials);
             } catch (RuntimeException e) {
-                LOG.error("checking the credentials of {} failed", Audit.quoted(credentials.client()), e);
+                LOG.error("Failed to check the credentials of client {}", Audit.quoted(credentials.client()), e);
                 outcome = new AuthenticationResult.Denied(
                         "bug", ReasonCode.UNSPECIFIED_ERROR, "internal error", e.toString());
             }
@@ -129,7 +129,7 @@ public final class AccessControl implements AutoCloseable {
         });
     }
 
-    /** The present rights of a client that was admitted earlier; empty if it would not be admitted any more. */
+    /** The current ACL of a client that was admitted earlier; empty if it would not be admitted any more. */
     public Optional<Acl> reauthorize(Admission admission) {
         return Authentication.authorize(policy, admission);
     }
@@ -167,7 +167,7 @@ public final class AccessControl implements AutoCloseable {
                     try {
                         task.run();
                     } catch (RuntimeException e) {
-                        LOG.error("failed, and goes on", e);
+                        LOG.error("Unexpected error in access control; continuing", e);
                     }
                 },
                 period.toMillis(),
@@ -188,7 +188,7 @@ public final class AccessControl implements AutoCloseable {
             seen = file;
             policy = next;
             lastProblem = "";
-            LOG.info("security.file {} has changed and is in force", settings.file());
+            LOG.info("Reloaded security.file {}", settings.file());
             counter.accept(Reload.APPLIED);
             listeners.forEach(Runnable::run);
         } catch (IOException e) {
@@ -196,7 +196,7 @@ public final class AccessControl implements AutoCloseable {
         } catch (BadSecurityFileException e) {
             refuseReload(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
-            LOG.error("security.file {} could not be dealt with", settings.file(), e);
+            LOG.error("Failed to reload security.file {}", settings.file(), e);
             counter.accept(Reload.REFUSED);
         }
     }

@@ -12,8 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What one client may do: whatever one of its grants covers, and nothing else. Immutable; equal if the grants are
- * equal.
+ * The ACL of one client: whatever one of its grants covers, and nothing else. Immutable; equal if the grants are equal.
  */
 public final class Acl {
 
@@ -78,8 +77,8 @@ public final class Acl {
     }
 
     /**
-     * Identifies a user with these rights, also in later runs of the edge: SHA-256 in hex digits. It does not depend on
-     * the order of grants in the security file or on the names of roles.
+     * Identifies a user with this ACL, also in later runs of the edge: SHA-256 in hex digits. It does not depend on the
+     * order of grants in the security file or on the names of roles.
      *
      * @param user empty for an anonymous one
      */

@@ -5,9 +5,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs a line for each denial to {@code hereabouts.audit}. There are at most {@value #MAX_PER_SECOND} lines a second, so that
- * nobody can fill the disk by flooding the edge; how many were left out is logged. Text that clients choose is quoted,
- * shortened and free of line ends. Thread-safe.
+ * Logs a line for each denial to {@code hereabouts.audit}. There are at most {@value #MAX_PER_SECOND} lines a second,
+ * so that nobody can fill the disk by flooding the edge; how many were suppressed is logged. Text that clients choose
+ * is quoted, shortened and free of line breaks. Thread-safe.
  */
 public final class Audit {
 
@@ -52,7 +52,7 @@ public final class Audit {
                 quoted(detail));
     }
 
-    /** How many lines were left out before this one; -1 if this one has to be left out. */
+    /** How many lines were suppressed before this one; -1 if this one has to be suppressed. */
     private synchronized long mayWrite() {
         long now = clock.millis() / 1_000;
         if (now != second) {

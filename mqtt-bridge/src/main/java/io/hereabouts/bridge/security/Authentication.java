@@ -9,9 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds out who a client is. A certificate takes precedence over a token, and a token over a password. Refusing an
- * unknown user takes as long as refusing a wrong password, so that the time does not reveal which users exist. No
- * state.
+ * Authenticates a client. A certificate takes precedence over a token, and a token over a password. Refusing an unknown
+ * user takes as long as refusing a wrong password, so that the time does not reveal which users exist. Stateless.
  */
 final class Authentication {
 
@@ -34,7 +33,7 @@ final class Authentication {
                 : byPassword(policy, credentials, password);
     }
 
-    /** The rights that this policy gives a client that was admitted earlier; empty if it would not admit the client. */
+    /** The ACL that this policy gives a client that was admitted earlier; empty if it would not admit the client. */
     static Optional<Acl> authorize(Policy policy, Admission admission) {
         return roles(policy, admission).filter(policy::hasAny).map(roles -> policy.acl(admission.identity(), roles));
     }

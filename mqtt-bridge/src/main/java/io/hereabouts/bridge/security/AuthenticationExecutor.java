@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the checks of credentials, which are slow on purpose. There are few threads and a bounded queue in which one
- * address may have a few places only: whoever floods the edge with CONNECTs finds it busy, and the others do not.
+ * address may have a few slots only: whoever floods the edge with CONNECTs finds it busy, and the others do not.
  * Thread-safe.
  */
 final class AuthenticationExecutor implements AutoCloseable {
@@ -34,8 +34,8 @@ final class AuthenticationExecutor implements AutoCloseable {
     }
 
     /**
-     * After a rush of clients the queue is longer than they wait. In turn, each would be checked too late, and nobody let
-     * in.
+     * After a rush of clients the queue is longer than they wait. In FIFO order, each would be checked too late, and
+     * nobody admitted.
      */
     private static BlockingQueue<Runnable> newestFirst() {
         return new LinkedBlockingDeque<>(QUEUE_CAPACITY) {
@@ -46,7 +46,7 @@ final class AuthenticationExecutor implements AutoCloseable {
         };
     }
 
-    /** Runs a check on another thread; false if there is no room for it now. */
+    /** Runs a check on another thread; false if the queue is full. */
     boolean submit(String address, Runnable check) {
         if (!enter(address)) {
             return false;

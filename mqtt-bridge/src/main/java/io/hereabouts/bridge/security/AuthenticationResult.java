@@ -2,10 +2,10 @@ package io.hereabouts.bridge.security;
 
 import io.hereabouts.schemas.mqtt.ReasonCode;
 
-/** What becomes of a CONNECT. */
+/** The result of authenticating a CONNECT. */
 public sealed interface AuthenticationResult permits AuthenticationResult.Admitted, AuthenticationResult.Denied {
 
-    /** It may go on, with these rights. */
+    /** The client is admitted with this ACL. */
     record Admitted(Admission admission, Acl acl) implements AuthenticationResult {}
 
     /**

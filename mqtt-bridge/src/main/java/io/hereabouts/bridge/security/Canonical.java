@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /**
  * Builds texts that are equal exactly if their parts are: the parts are sorted, without duplicates, each with its
- * length before it. The text is the same on every JVM. No state.
+ * length before it. The text is the same on every JVM. Stateless.
  */
 final class Canonical {
 

@@ -2,12 +2,12 @@ package io.hereabouts.bridge.security;
 
 import io.hereabouts.model.topic.TopicFilter;
 
-/** Decides level by level whether one topic filter matches everything that another one matches. No state. */
+/** Decides level by level whether one topic filter matches everything that another one matches. Stateless. */
 final class Coverage {
 
     private Coverage() {}
 
-    /** True if {@code granted} surely matches whatever {@code asked} matches. */
+    /** True if {@code granted} surely matches whatever {@code requested} matches. */
     static boolean covers(TopicFilter granted, TopicFilter requested) {
         String[] want = requested.value().split("/", -1);
         String[] have = granted.value().split("/", -1);

@@ -11,7 +11,7 @@ import java.util.Optional;
 public record Credentials(
         String client, Optional<String> certificate, Optional<String> user, Optional<byte[]> password) {
 
-    /** Leaves out the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
         return "Credentials[" + client + ", " + user + "]";

@@ -24,6 +24,6 @@ interface EntityLookup {
     /** The categories of an entity; none if the world does not have it. */
     List<Category> categories(EntityId entity);
 
-    /** Whether the entity is in the neighborhood, as far as the edge has heard. */
+    /** Whether the entity is in the neighborhood, as far as the edge has read. */
     boolean contains(NeighborhoodId neighborhood, EntityId entity);
 }

@@ -87,7 +87,7 @@ final class EntityReader {
                     Framing.decode(value, Entity.class).getCategories(),
                     paths -> paths.stream().map(Category::of).toList());
         } catch (UndecodableException | IllegalArgumentException e) {
-            LOG.warn("entity {} counts as one without categories: {}", id, e.getMessage());
+            LOG.warn("Treating entity {} as having no categories: {}", id, e.getMessage());
             return List.of();
         }
     }

@@ -4,9 +4,9 @@ import io.hereabouts.model.text.Template;
 import java.util.Optional;
 
 /**
- * The variables of a grant, <code>${clientid}</code> and <code>${username}</code>. A value that could widen the grant is
- * not filled in (one with a wildcard or a slash, an empty one, one that begins with {@code $}): the grant is then void
- * for this client. No state.
+ * The variables of a grant, <code>${clientid}</code> and <code>${username}</code>. A value that could widen the grant
+ * is not filled in (one with a wildcard or a slash, an empty one, one that begins with {@code $}): the grant is then
+ * void for this client. Stateless.
  */
 final class GrantVariables {
 

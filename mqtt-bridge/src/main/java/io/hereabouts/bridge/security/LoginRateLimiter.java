@@ -4,8 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Counts wrong credentials by address. An address may have {@value #BURST} at once, and {@value #REFILL_PER_SECOND} more every
- * second. Remembers the last {@value #MAX_ADDRESSES} addresses. Time is an argument in milliseconds. Thread-safe.
+ * Rate-limits failed logins by address. An address may have {@value #BURST} at once, and {@value #REFILL_PER_SECOND}
+ * more every second. Remembers the last {@value #MAX_ADDRESSES} addresses. Time is an argument in milliseconds.
+ * Thread-safe.
  */
 final class LoginRateLimiter {
 

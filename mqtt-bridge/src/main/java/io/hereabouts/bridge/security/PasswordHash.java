@@ -120,7 +120,7 @@ public final class PasswordHash {
         return text.hashCode();
     }
 
-    /** Leaves out the hash, from which the password could be guessed. */
+    /** Omits the hash, from which the password could be guessed. */
     @Override
     public String toString() {
         return "PasswordHash";

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * All that the security file says. Immutable.
+ * The contents of the security file. Immutable.
  *
  * @param users by name
  * @param certificateRoles roles of clients whose certificate names none of the {@code users}; empty: they are refused

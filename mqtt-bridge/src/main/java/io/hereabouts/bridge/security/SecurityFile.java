@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Reads the security file: YAML, so JSON too. All that is wrong is reported together. Immutable. */
+/** Reads the security file: YAML, so JSON too. All errors are reported together. Immutable. */
 final class SecurityFile {
 
     /** The security file is invalid and is not used. */

@@ -9,11 +9,11 @@ import java.util.Optional;
 /**
  * What becomes of a session of an earlier run of the edge when an admitted client connects with its client id.
  *
- * <p>The session itself is marked with its user and rights, by a topic filter {@link HiddenTopics#aclDigest} with
- * {@link Acl#digest}. The broker stores the mark before the CONNACK, so before anything that the client subscribes,
- * and removes it when the session ends. So even after a kill no session on disk has the mark of another user or of
- * other rights, and a session whose mark was not stored in time ends. The claim in Kafka would not do as a mark:
- * nothing waits for Kafka, so it may still be about the session before.
+ * <p>The session itself is marked with its user and ACL, by a topic filter {@link HiddenTopics#aclDigest} with
+ * {@link Acl#digest}. The broker stores the marker before the CONNACK, so before anything that the client subscribes,
+ * and removes it when the session ends. So even after a crash no session on disk has the marker of another user or ACL,
+ * and a session whose marker was not stored in time ends. The claim in Kafka would not do as a marker: nothing waits
+ * for Kafka, so it may still be about the session before.
  */
 public enum StoredSession {
     RESUMES,
@@ -46,7 +46,7 @@ public enum StoredSession {
     }
 
     /**
-     * Whether the rights cover a topic filter of the session. They do, unless HiveMQ ran without the edge in the
+     * Whether the ACL covers a topic filter of the session. It does, unless HiveMQ ran without the edge in the
      * meantime. Hidden topic filters need no check: the edge has a row for each, which it wrote when the subscription
      * was granted.
      */

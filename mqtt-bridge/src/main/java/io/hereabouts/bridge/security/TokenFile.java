@@ -21,7 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads what the security file says of tokens. Immutable. */
+/** Reads the token settings of the security file. Immutable. */
 final class TokenFile {
 
     /** Signatures by a private key: whoever can check one cannot make one. */

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows the claims of all edges in the Kafka topic {@code sessions}. It begins at the end of the topic, because this
- * edge claims its sessions after that. No state.
+ * edge claims its sessions after that. Stateless.
  */
 final class ClaimReader {
 

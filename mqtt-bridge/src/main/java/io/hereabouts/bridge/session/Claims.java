@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Makes sure that a client id has one session among all edges (MQTT 5 §3.1.4). An edge claims each client that
  * connects, in a Kafka topic whose order decides: the last claim of a client id has the session, and an edge that reads
  * another edge's claim after its own gives its session up. Until it has read its own claim, that claim is later than
- * everything it reads. No clocks are compared, and nothing waits for Kafka: what is claimed while Kafka is away gets
- * into the topic, and into its order, later.
+ * everything it reads. No clocks are compared, and nothing waits for Kafka: what is claimed while Kafka is unavailable
+ * gets into the topic, and into its order, later.
  *
- * <p>If a client id belongs to its user, the user who had it first keeps it: that user's edge repeats its claim, and
- * the other edge gives way. Knows only the clients that this edge has, one entry each. Time is milliseconds since any
+ * <p>If a client id belongs to its user, the user who had it first keeps it: that user's edge reasserts its claim, and
+ * the other edge yields. Knows only the clients that this edge has, one entry each. Time is milliseconds since any
  * point. Owned by the edge's thread.
  */
 final class Claims {

@@ -11,17 +11,17 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 
-/** Deals with the wills and claims that an earlier run of this edge left if it was killed. No state. */
+/** Recovers the wills and claims that an earlier run of this edge left if it was killed. Stateless. */
 final class CrashRecovery {
 
     private CrashRecovery() {}
 
     /**
      * Publishes the wills, because their connections have ended, and withdraws the edge's claims unless sessions are
-     * kept. To be called by the process that has the edge's lease, before there are clients.
+     * persistent. To be called by the process that has the edge's lease, before there are clients.
      *
-     * @return the claims of all edges if sessions are kept, else none
-     * @throws IllegalStateException if Kafka does not answer
+     * @return the claims of all edges if sessions are persistent, else none
+     * @throws IllegalStateException if Kafka is unavailable
      */
     public static StoredClaims run(EdgeRuntime runtime, Generations generations) throws InterruptedException {
         KafkaConnection kafka = runtime.config().kafka();

@@ -55,7 +55,7 @@ public final class Sessions {
      * Publishes the wills that a killed run of this edge has left, and reads the claims of all edges. To be called with
      * the edge's lease, before there are clients.
      *
-     * @throws IllegalStateException if Kafka does not answer
+     * @throws IllegalStateException if Kafka is unavailable
      */
     public static StoredClaims recover(EdgeRuntime runtime, Generations generations) throws InterruptedException {
         return CrashRecovery.run(runtime, generations);

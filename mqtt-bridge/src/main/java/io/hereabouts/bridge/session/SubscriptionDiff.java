@@ -46,8 +46,8 @@ final class SubscriptionDiff {
         void remove(Subscription subscription);
 
         /**
-         * The session is marked with its client's rights, but there is no security file now. The mark has to go,
-         * because what is subscribed from now on need not be granted by those rights.
+         * The session is marked with its client's ACL, but there is no security file now. The marker has to go, because
+         * what is subscribed from now on need not be authorized by that ACL.
          */
         void removeAclDigest(String client, String brokerFilter);
     }
@@ -99,7 +99,7 @@ final class SubscriptionDiff {
         }
     }
 
-    /** Whether a client is told of statuses on a topic filter. */
+    /** Whether a client receives statuses on a topic filter. */
     public interface StatusFilters {
         boolean test(String client, TopicFilter statuses);
     }
@@ -110,7 +110,7 @@ final class SubscriptionDiff {
     private final boolean secured;
     private Set<Difference> last = Set.of();
 
-    /** @param secured whether there is a security file, so that clients have only what their rights grant */
+    /** @param secured whether there is a security file, so that clients have only what their ACL grants */
     public SubscriptionDiff(boolean secured) {
         this.secured = secured;
     }

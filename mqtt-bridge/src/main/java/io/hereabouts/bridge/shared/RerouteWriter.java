@@ -14,9 +14,9 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends publications back to the router, for another member of their group. A session that ends can leave many of them:
- * only some are on their way at a time, and the rest waits here, because others need the producer's buffer, too. Owned
- * by the edge's thread.
+ * Reroutes publications through the router, for another member of their group. A session that ends can leave many of
+ * them: only some are in flight at a time, and the rest waits here, because others need the producer's buffer, too.
+ * Owned by the edge's thread.
  */
 final class RerouteWriter {
 
@@ -44,7 +44,7 @@ final class RerouteWriter {
 
     /**
      * Sends a publication. Completes when Kafka has it, however long that takes; fails if Kafka can never have it, and
-     * at QoS 0 if Kafka does not take it at once.
+     * at QoS 0 if Kafka does not accept it at once.
      */
     public CompletableFuture<Void> reroute(int qos, EntityId entity, byte[] publication, RerouteHeader header) {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -54,7 +54,7 @@ final class RerouteWriter {
         return done;
     }
 
-    /** Tries again what there was no room for. */
+    /** Retries what did not fit into the producer's buffer. */
     public void tick() {
         for (int i = retries.size() - 1; i >= 0; i--) {
             waiting.addFirst(retries.get(i));

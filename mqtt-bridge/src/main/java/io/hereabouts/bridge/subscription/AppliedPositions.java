@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * How far each partition of each generation of the filters has been applied, and by which router task. A partition
- * belongs to the task with the highest owner number; what a deposed one says no longer counts. An owner has loaded
- * everything before its number, which is the offset of its own record. Owned by one thread.
+ * belongs to the task with the highest ownership epoch; records of a fenced task are ignored. An owner has loaded
+ * everything before its epoch, which is the offset of its own record. Owned by one thread.
  */
 final class AppliedPositions {
 

@@ -10,11 +10,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * The hidden topics under which the broker keeps neighborhood subscriptions:
- * {@code $hereabouts/n/<hash of client and neighborhood-id>/<topic filter>}. Under the plain topic filter the broker
- * itself would hand them publications without an entity, wills and retained messages, and a second neighborhood on one
- * topic filter would overwrite the first. Each client has topics of its own, because otherwise each delivery would have
- * to look for its client among all that share a topic. No state.
+ * The hidden topics under which the broker keeps neighborhood subscriptions: {@code $hereabouts/n/<hash of client and
+ * neighborhood-id>/<topic filter>}. Under the plain topic filter the broker itself would deliver to them publications
+ * without an entity, wills and retained messages, and a second neighborhood on one topic filter would overwrite the
+ * first. Each client has topics of its own, because otherwise each delivery would have to look for its client among all
+ * that share a topic. Stateless.
  */
 public final class HiddenTopics {
 
@@ -23,7 +23,7 @@ public final class HiddenTopics {
      */
     public static final String ROOT = "$hereabouts/";
 
-    /** Prefix of the topics on which clients are told the status of their neighborhoods. */
+    /** Prefix of the topics on which clients receive the status of their neighborhoods. */
     public static final String STATUS = ROOT + "neighborhoods/";
 
     /**
@@ -79,9 +79,9 @@ public final class HiddenTopics {
     }
 
     /**
-     * A topic filter on which nobody publishes; it marks a session with its user and the client's rights.
+     * A topic filter on which nobody publishes; it marks a session with its user and the client's ACL.
      *
-     * @param digest of user and rights
+     * @param digest of user and ACL
      */
     public static String aclDigest(String digest) {
         return ACL_DIGESTS + digest;
@@ -93,7 +93,7 @@ public final class HiddenTopics {
     }
 
     /**
-     * The topic on which the client that chose this neighborhood-id is told the status of the neighborhood. What a
+     * The topic on which the client that chose this neighborhood-id receives the status of the neighborhood. What a
      * topic name cannot have, and {@code %}, is percent-encoded.
      */
     public static String status(String neighborhoodId) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The interests of this edge, each with the number of subscriptions that hold it. The first holder causes a request to
- * the resolvers, repeated until the resolver of each generation of the filters has answered and every partition it
- * named has applied the answer; the last one to let go withdraws it. Time is an argument in milliseconds. Owned by one
+ * the resolvers, retried until the resolver of each generation of the filters has answered and every partition it named
+ * has applied the answer; the last one to release it withdraws it. Time is an argument in milliseconds. Owned by one
  * thread.
  */
 final class Interests {
@@ -28,14 +28,14 @@ final class Interests {
         void withdraw(Interest interest);
     }
 
-    /** Told once, then forgotten; it may call back. */
+    /** Notified once, then forgotten; it may call back. */
     interface Waiter {
         void active();
 
         void refused(ReasonCode reasonCode, String reason);
     }
 
-    /** The longest time until a request is repeated for which no SUBSCRIBE waits. */
+    /** The longest time until a request is retried for which no SUBSCRIBE waits. */
     private static final long LONGEST_PAUSE_MILLIS = 60_000;
 
     /** A partition of the filters and an offset in it. */
@@ -83,7 +83,8 @@ final class Interests {
     }
 
     /**
-     * One more holder. The waiter, if there is one, is told at once if the interest is active, else as soon as it is.
+     * One more holder. The waiter, if there is one, is notified at once if the interest is active, else as soon as it
+     * is.
      */
     void acquire(Interest interest, String descriptor, long now, @Nullable Waiter waiter) {
         State state = states.computeIfAbsent(interest, i -> new State(descriptor));
@@ -187,8 +188,8 @@ final class Interests {
     }
 
     /**
-     * Repeats what has been waiting for longer than the retry interval. If no SUBSCRIBE waits for it, each time after
-     * twice as long: a resolver that is slow or away would otherwise have more to catch up with the longer it takes.
+     * Retries what has been waiting for longer than the retry interval. If no SUBSCRIBE waits for it, with exponential
+     * backoff: a resolver that is slow or unavailable would otherwise have more to catch up with the longer it takes.
      */
     void tick(long now) {
         for (Interest interest : List.copyOf(requested.values())) {

@@ -4,12 +4,12 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 
 /**
- * One topic filter of a SUBSCRIBE on its way to becoming active. Made by {@link Subscriptions#begin}; owned by the same
+ * One topic filter of a SUBSCRIBE that is being activated. Made by {@link Subscriptions#begin}; owned by the same
  * thread.
  */
 final class PendingSubscription {
 
-    /** Told exactly once; it must not call back. */
+    /** Notified exactly once; it must not call back. */
     public interface Outcome {
         /**
          * All is ready: the broker may store the subscription; {@link Subscriptions#commit} follows before the SUBACK.

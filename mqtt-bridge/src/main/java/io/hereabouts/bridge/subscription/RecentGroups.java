@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The groups that clients of this edge belong to, belonged to, or were about to join. Until the routers know that a
  * group has no member here any more, publications for it still come, and are for its members elsewhere. Bounded: the
- * group that was asked for longest ago is forgotten first. Owned by one thread.
+ * least recently used group is evicted first. Owned by one thread.
  */
 final class RecentGroups {
 

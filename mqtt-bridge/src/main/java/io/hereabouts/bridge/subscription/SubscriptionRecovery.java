@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Interests and subscriptions that an earlier run of this edge left in Kafka: on purpose, for sessions that outlive it,
- * or because it was killed. No state.
+ * or because it was killed. Stateless.
  */
 final class SubscriptionRecovery {
 
@@ -36,11 +36,11 @@ final class SubscriptionRecovery {
 
     /**
      * Reads both Kafka topics to their ends and removes all keys of the edge except those of subscriptions that are
-     * kept; returns when Kafka has taken that.
+     * kept; returns when Kafka has acknowledged that.
      *
      * @param isPersistent whether the subscriptions of a client are kept
      * @return the subscriptions that are, and the groups that were shared
-     * @throws IllegalStateException if Kafka does not answer
+     * @throws IllegalStateException if Kafka is unavailable
      */
     public static SubscriptionStore.Recovered run(
             EdgeConfig config, EdgeProducer producer, Predicate<String> isPersistent) {
@@ -74,7 +74,7 @@ final class SubscriptionRecovery {
         try {
             return Optional.of(Keys.parseInterest(record.key().array()));
         } catch (UndecodableException e) {
-            LOG.warn("interest of an earlier run left out: {}", e.getMessage());
+            LOG.warn("Skipping an interest of an earlier run: {}", e.getMessage());
             return Optional.empty();
         }
     }
@@ -84,7 +84,7 @@ final class SubscriptionRecovery {
         try {
             return Optional.of(SubscriptionRow.read(record.value().array()));
         } catch (UndecodableException e) {
-            LOG.warn("subscription of an earlier run left out: {}", e.getMessage());
+            LOG.warn("Skipping a subscription of an earlier run: {}", e.getMessage());
             return Optional.empty();
         }
     }
@@ -100,10 +100,10 @@ final class SubscriptionRecovery {
                         .join();
             }
         } catch (CompletionException e) {
-            throw new IllegalStateException("Kafka does not take the removal of what edge " + edge + " left", e);
+            throw new IllegalStateException("Kafka has not acknowledged the removal of what edge " + edge + " left", e);
         }
         if (!found.isEmpty()) {
-            LOG.info("removed {} interests and subscriptions of an earlier run of edge {}", found.size(), edge);
+            LOG.info("Removed {} interests and subscriptions of an earlier run of edge {}", found.size(), edge);
         }
     }
 }

@@ -7,7 +7,7 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 
-/** A subscription as the Kafka topic {@code subscriptions} has it. No state. */
+/** A subscription as the Kafka topic {@code subscriptions} has it. Stateless. */
 final class SubscriptionRow {
 
     private SubscriptionRow() {}

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 
-/** Carries out SUBSCRIBE and UNSUBSCRIBE on the edge's thread. Thread-safe but for {@link #serve}; nothing blocks. */
+/** Executes SUBSCRIBE and UNSUBSCRIBE on the edge's thread. Thread-safe but for {@link #serve}; nothing blocks. */
 public final class SubscriptionService {
 
     private final EdgeRuntime runtime;

@@ -66,7 +66,7 @@ public final class SubscriptionStore implements SessionListener {
     /**
      * Removes from Kafka what an earlier run of this edge has left, but for the subscriptions of some clients.
      *
-     * @throws IllegalStateException if Kafka does not answer
+     * @throws IllegalStateException if Kafka is unavailable
      */
     public static Recovered recover(EdgeConfig config, EdgeProducer producer, Predicate<String> keep) {
         return SubscriptionRecovery.run(config, producer, keep);

@@ -85,8 +85,8 @@ public final class SubscriptionTable {
     }
 
     /**
-     * Whether deliveries for it could not be told from those for others, because another neighborhood or group has the
-     * same handle, by chance or on purpose.
+     * Whether deliveries for it could not be distinguished from those for others, because another neighborhood or group
+     * has the same handle, by chance or on purpose.
      */
     boolean isAmbiguous(Subscription subscription) {
         OfHandle ofHandle = byHandle.get(handles.applyAsLong(subscription));
@@ -99,7 +99,7 @@ public final class SubscriptionTable {
     }
 
     /**
-     * Hands over every subscription to the neighborhood or of the group with this handle whose topic filter matches the
+     * Visits every subscription to the neighborhood or of the group with this handle whose topic filter matches the
      * topic name.
      */
     public void forEachMatching(long handle, String topic, Consumer<Subscription> each) {
@@ -112,7 +112,7 @@ public final class SubscriptionTable {
         }
     }
 
-    /** Hands over every subscription to the neighborhood, shared ones included. */
+    /** Visits every subscription to the neighborhood, shared ones included. */
     public void forEachOf(NeighborhoodId neighborhood, Consumer<Subscription> each) {
         shared.getOrDefault(neighborhood, Set.of()).forEach(each);
         OfHandle ofHandle = byHandle.get(neighborhood.handle());

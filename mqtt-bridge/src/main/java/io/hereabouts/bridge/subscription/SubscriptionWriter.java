@@ -54,13 +54,13 @@ final class SubscriptionWriter implements Subscriptions.Effects {
         rows.put(rowPartition, SubscriptionRow.key(edge, key), null, () -> {});
     }
 
-    /** Sends again what Kafka did not take. */
+    /** Retries the writes that failed. */
     public void retry() {
         interests.retry();
         rows.retry();
     }
 
-    /** How many keys have a value that Kafka has not taken yet. */
+    /** How many keys have a value that Kafka has not acknowledged yet. */
     public int unacknowledged() {
         return interests.unacknowledged() + rows.unacknowledged();
     }

@@ -22,21 +22,23 @@ import org.jspecify.annotations.Nullable;
  * Makes subscriptions active, and replaces an old one only when the new one is ready. The steps of a SUBSCRIBE are:
  * interest requested → resolved, and applied by every partition that the resolver named → row stored in Kafka →
  * subscription stored by the broker → served in place of the old one, whose interest is released → SUBACK. If a step
- * fails, those before it are taken back, so that a refused replacement leaves the old subscription whole. A plain
- * subscription waits for nothing: its interest and its row follow, repeated until Kafka has them.
+ * fails, those before it are rolled back, so that a refused replacement leaves the old subscription whole. A plain
+ * subscription waits for nothing: its interest and its row follow, retried until Kafka acknowledges them.
  *
- * <p>Decides only: what is to be done goes to {@link Effects}, time is an argument in milliseconds. Owned by one
- * thread.
+ * <p>Has no I/O: side effects go to {@link Effects}, time is an argument in milliseconds. Owned by one thread.
  */
 public final class Subscriptions {
 
-    /** What is to be done in Kafka. Each kind must arrive in order and is repeated by the receiver until it did. */
+    /** What is to be done in Kafka. Each kind must arrive in order and is retried by the receiver until it has. */
     public interface Effects {
         void requestInterest(Interest interest, String descriptor, long requestId);
 
         void withdrawInterest(Interest interest);
 
-        /** @param stored to be called on the owning thread once Kafka has the row or a later one under its key */
+        /**
+         * @param stored to be called on the owning thread once Kafka has acknowledged the row or a later one under its
+         *     key
+         */
         void storeRow(Subscription subscription, Runnable stored);
 
         void dropRow(Subscription.Key key);
@@ -56,7 +58,7 @@ public final class Subscriptions {
 
     /**
      * @param generations of the filters in which an interest has to be active
-     * @param retryMillis how long an unanswered interest waits before it is repeated
+     * @param retryMillis how long an unanswered interest waits before it is retried
      * @param firstRequestId request ids grow from here; must not repeat those of an earlier run of this edge
      */
     public Subscriptions(
@@ -253,7 +255,7 @@ public final class Subscriptions {
         interests.appliedMoved();
     }
 
-    /** Repeats requests and refuses what took too long. */
+    /** Retries requests and refuses what has timed out. */
     public void tick(long now) {
         interests.tick(now);
         for (PendingSubscription pendingSubscription : List.copyOf(pending.keySet())) {
@@ -324,7 +326,7 @@ public final class Subscriptions {
                 .toList());
     }
 
-    /** The neighborhood that a request is about; null if the request has been dealt with. */
+    /** The neighborhood that a request is about; null if the request has been processed. */
     public @Nullable NeighborhoodId requested(long requestId) {
         return interests.requested(requestId);
     }

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices interests of this edge that are withdrawn in the Kafka topic {@code interests}, be it by the edge itself or
- * by another process that had its id and woke up. Follows the topic on a thread of its own, from where it ended at the
- * start. Safe for any thread to ask.
+ * Detects interests of this edge that are withdrawn in the Kafka topic {@code interests}, be it by the edge itself or
+ * by a zombie process with its id. Follows the topic on a thread of its own, from where it ended at the start. Safe for
+ * any thread to ask.
  */
 final class WithdrawnInterestReader {
 
@@ -49,7 +49,7 @@ final class WithdrawnInterestReader {
                 update(interest, record.value() == null);
             }
         } catch (UndecodableException e) {
-            LOG.warn("the interest at {} is left out: {}", record.offset(), e.getMessage());
+            LOG.warn("Skipping the interest at offset {}: {}", record.offset(), e.getMessage());
         }
     }
 

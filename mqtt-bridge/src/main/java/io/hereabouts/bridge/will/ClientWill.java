@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param entity that it is about; empty if it is only for the clients of other edges, because the broker publishes it
  *     to its own
  * @param publication what a PUBLISH of the client would be; it keeps its publication id
- * @param delaySeconds how long to wait for the client to come back to its session
+ * @param delaySeconds how long to wait for the client to resume its session
  * @param bytes about how much memory it takes
  */
 public record ClientWill(

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps wills in Kafka and publishes them. A will is removed when Kafka has its publication: an edge that is killed
- * leaves nothing unpublished. Owned by the edge's thread.
+ * Keeps wills in Kafka and publishes them. A will is removed when Kafka has acknowledged its publication: an edge that
+ * is killed leaves nothing unpublished. Owned by the edge's thread.
  */
 final class WillWriter implements Wills.Output {
 
@@ -61,7 +61,7 @@ final class WillWriter implements Wills.Output {
 
     /**
      * Publishes a will. At QoS 1 it first goes the way of the client's other publications, so that it stays behind
-     * them; if that does not bring it to Kafka in time, it is sent until Kafka has it.
+     * them; if that does not bring it to Kafka in time, it is sent until Kafka acknowledges it.
      */
     @Override
     public void publish(ClientWill will) {
@@ -88,7 +88,7 @@ final class WillWriter implements Wills.Output {
             runtime.metrics().will("published");
             remove(will);
         } else if (qos == 0 || isFinal(failure)) {
-            LOG.warn("the will of {} could not be published: {}", will.client(), failure.toString());
+            LOG.warn("Failed to publish the will of client {}: {}", will.client(), failure.toString());
             publishing.count(qos, will.entity(), false);
             runtime.metrics().will("dropped");
             remove(will);
@@ -110,7 +110,7 @@ final class WillWriter implements Wills.Output {
         }
     }
 
-    /** Sends again what Kafka did not take. */
+    /** Retries the writes that failed. */
     public void retry() {
         if (abandoned) {
             return;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the wills of an edge's clients are published (MQTT 5 §3.1.2.5, §3.1.3.2.2). A will is stored before its
  * connection is accepted. If the connection ends without a DISCONNECT of reason 0x00, the will is published when the
- * Will Delay Interval is over or the session has ended, whichever is first, unless the client comes back to its session
+ * Will Delay Interval is over or the session has ended, whichever is first, unless the client resumes its session
  * before that. A new connection of a client ends its old one: the old will is published if its delay is 0 or the new
  * connection begins a new session. HiveMQ may report the end of the old connection before or after the start of the new
  * one. Time is an argument, milliseconds since any point. Owned by the edge's thread.
@@ -30,7 +30,7 @@ final class Wills {
 
     /** Why a will is not published. */
     public enum End {
-        /** The client was not let in. */
+        /** The client was not admitted. */
         REFUSED,
         /** The client said DISCONNECT with reason 0x00. */
         DISCONNECTED,
@@ -68,8 +68,8 @@ final class Wills {
     /**
      * Keeps the will of a connection that is about to be accepted.
      *
-     * @param onStored run by the edge's thread when Kafka has it
-     * @return false if there is no room for it
+     * @param onStored run by the edge's thread when Kafka has acknowledged it
+     * @return false if it exceeds the memory limit
      */
     public boolean register(ClientWill will, Runnable onStored) {
         if (bytes + will.bytes() > maxBytes) {

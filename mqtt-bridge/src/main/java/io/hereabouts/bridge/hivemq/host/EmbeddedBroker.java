@@ -40,7 +40,7 @@ public final class EmbeddedBroker implements AutoCloseable {
      * The part of HiveMQ's configuration that can be chosen.
      *
      * @param directory where HiveMQ's files go; made if it is missing
-     * @param temporary whether everything is in memory, and the folder is deleted when the broker stops
+     * @param temporary whether everything is in memory, and the directory is deleted when the broker stops
      * @param maxPacket that a client may send, in bytes
      * @param queueLimit messages that may wait for a client
      * @param discardsOldest what is dropped when more wait: true for the oldest message, false for the new one
@@ -188,7 +188,7 @@ public final class EmbeddedBroker implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            LOG.warn("{} stays: {}", directory, e.toString());
+            LOG.warn("Failed to delete directory {}: {}", directory, e.toString());
         }
     }
 }

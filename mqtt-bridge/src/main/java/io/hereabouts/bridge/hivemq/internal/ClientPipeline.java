@@ -72,7 +72,7 @@ public final class ClientPipeline {
     }
 
     /**
-     * Makes HiveMQ forget the packet id of a QoS 2 PUBLISH, before anything that it is told to do for the connection
+     * Makes HiveMQ forget the packet id of a QoS 2 PUBLISH, before anything that it is asked to do for the connection
      * after this call. Does nothing if the connection has ended. HiveMQ forgets a packet id on a PUBREL, so it is given
      * one as if the client had sent it; the PUBCOMP that it answers is kept from the client.
      */

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.hivemq.internal;
 
-/** What becomes of the edge's deliveries to one client. Called on the connection's event loop. */
+/** The outcomes of the edge's deliveries to one client. Called on the connection's event loop. */
 public interface DeliveryEvents {
     /** The message with this token is about to be written. */
     void written(long token, int qos, int packetId);

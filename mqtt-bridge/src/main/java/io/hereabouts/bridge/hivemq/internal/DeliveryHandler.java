@@ -59,7 +59,7 @@ final class DeliveryHandler extends ChannelDuplexHandler {
             if (parsed.isPresent()
                     && publish.isDuplicateDelivery()
                     && events.isUnwritten(parsed.get().token())) {
-                // To HiveMQ what has only waited for an earlier connection's Receive Maximum is a repeat, too.
+                // To HiveMQ what has only waited for an earlier connection's Receive Maximum is a duplicate, too.
                 // Changed in place, because Qos2Handler looks at this very message if it is dropped.
                 publish.setDuplicateDelivery(false);
             }

@@ -34,7 +34,7 @@ final class DisconnectHandler extends ChannelInboundHandlerAdapter {
         ctx.fireChannelRead(message);
     }
 
-    /** Tells HiveMQ right before it looks, because an extension that disconnects a client overwrites both. */
+    /** Notifies HiveMQ right before it looks, because an extension that disconnects a client overwrites both. */
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         if (received != null) {

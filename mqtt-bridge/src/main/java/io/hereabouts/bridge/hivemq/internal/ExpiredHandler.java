@@ -7,9 +7,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
- * Lets HiveMQ go on when a message has expired between its queue and the client. HiveMQ leaves such a message out, but
- * its handling of QoS never hears of that: it waits for the message to be acknowledged, and the client gets nothing any
- * more, after a reconnect neither. One thread.
+ * Keeps HiveMQ from stalling when a message has expired between its queue and the client. HiveMQ drops such a message
+ * without notifying its QoS handling: it waits for the message to be acknowledged, and the client receives nothing
+ * more, even after a reconnect. One thread.
  */
 final class ExpiredHandler extends ChannelInboundHandlerAdapter {
 

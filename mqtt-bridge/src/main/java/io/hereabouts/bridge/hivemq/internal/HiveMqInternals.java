@@ -55,10 +55,10 @@ public final class HiveMqInternals {
     }
 
     /**
-     * Keeps the order of HiveMQ's client queues across restarts. HiveMQ numbers the messages in them, and begins each start
-     * above the highest number of a PUBLISH that it finds on disk. It overlooks PUBRELs. If the last message of a client
-     * that was away was one, the next got a lower number: it was read first, and then the PUBREL in its place, at which
-     * HiveMQ fails each time that it reads the queue. The client got nothing any more.
+     * Keeps the order of HiveMQ's client queues across restarts. HiveMQ numbers the messages in them, and begins each
+     * start above the highest number of a PUBLISH that it finds on disk. It overlooks PUBRELs. If the last message of a
+     * client that was offline was one, the next got a lower number: it was read first, and then the PUBREL in its
+     * place, at which HiveMQ fails each time that it reads the queue. The client got nothing any more.
      *
      * <p>So each start begins at a number that stands for the time: a billion messages a second would have to be queued for
      * an earlier run to have come that far.

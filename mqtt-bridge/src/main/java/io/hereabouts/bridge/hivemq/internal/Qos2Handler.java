@@ -25,7 +25,7 @@ final class Qos2Handler extends ChannelInboundHandlerAdapter {
 
     /**
      * Releases a message that cannot be sent again, as to a client that has come back with a lower Maximum Packet Size.
-     * The client may have it, and would take the next one with its packet id for a repeat.
+     * The client may have it, and would take the next one with its packet id for a duplicate.
      */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
