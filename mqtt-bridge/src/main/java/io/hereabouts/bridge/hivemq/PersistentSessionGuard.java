@@ -55,7 +55,7 @@ final class PersistentSessionGuard {
                 .whenComplete((stored, failure) -> {
                     if (failure != null) {
                         LOG.warn(
-                                "Failed to mark the session of client {}; it will not survive a restart of the edge: {}",
+                                "Failed to mark the session of client {}; it will not survive a restart: {}",
                                 connection.client,
                                 failure.toString());
                     }

@@ -154,7 +154,7 @@ final class UnreleasedIds implements AutoCloseable {
         } catch (IOException e) {
             if (!failing) {
                 LOG.warn(
-                        "Failed to persist a QoS 2 publication-id; after a restart, duplicates may have another one: {}",
+                        "Failed to persist a QoS 2 publication-id; after a restart, duplicates may get a new one: {}",
                         e.toString());
             }
             failing = true;
