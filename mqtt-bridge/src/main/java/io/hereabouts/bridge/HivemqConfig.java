@@ -38,7 +38,7 @@ final class HivemqConfig {
      * @param variables the value of a variable, or null
      * @throws IllegalStateException if it is missing or not XML: HiveMQ would then listen on all addresses at port 1883
      */
-    public static HivemqConfig read(Path file, Function<String, @Nullable String> variables) {
+    static HivemqConfig read(Path file, Function<String, @Nullable String> variables) {
         try {
             DocumentBuilderFactory factory = DocumentBuilderFactory.newInstance();
             factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);

@@ -52,7 +52,7 @@ final class GenerationChange implements AutoCloseable {
     }
 
     /** See {@link ClusterMember#followGenerations}. */
-    public static Supplier<Generations> follow(
+    static Supplier<Generations> follow(
             EdgeRuntime runtime, Lease lease, Generations known, PublicationWriter writer, Subscriptions subscriptions)
             throws InterruptedException {
         GenerationChange change = new GenerationChange(runtime, known, writer, subscriptions, lease);

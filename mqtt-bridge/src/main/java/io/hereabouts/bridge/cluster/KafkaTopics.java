@@ -23,7 +23,7 @@ final class KafkaTopics {
     private KafkaTopics() {}
 
     /** See {@link ClusterMember#checkTopics}. */
-    public static Generations check(EdgeConfig config) throws InterruptedException {
+    static Generations check(EdgeConfig config) throws InterruptedException {
         try {
             Generations generations = GenerationsTopic.read(config.kafka(), config.topics(), TIMEOUT);
             check(config.kafka(), config.topics().at(generations.current()));
@@ -57,7 +57,7 @@ final class KafkaTopics {
      * Creates and probes the edge's own Kafka topic. To be called by the process that has the edge's lease, before its
      * first interest.
      */
-    public static void create(KafkaConnection kafka, TopicCatalogue topics, EdgeId edge) throws InterruptedException {
+    static void create(KafkaConnection kafka, TopicCatalogue topics, EdgeId edge) throws InterruptedException {
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(List.of(topics.deliveriesOf(edge)));
         } catch (ExecutionException e) {

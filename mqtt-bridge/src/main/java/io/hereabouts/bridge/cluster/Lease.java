@@ -37,8 +37,7 @@ final class Lease {
      * @param generation that the edge writes publications to, and in which its interests are active
      * @param run identifies this process among all that have or had the edge's id
      */
-    public Lease(
-            EdgeId edge, String deliveriesTopic, int generation, CompactedTopicWriter edges, Clock clock, String run) {
+    Lease(EdgeId edge, String deliveriesTopic, int generation, CompactedTopicWriter edges, Clock clock, String run) {
         this.key = Keys.lease(edge);
         this.deliveriesTopic = deliveriesTopic;
         this.edges = edges;

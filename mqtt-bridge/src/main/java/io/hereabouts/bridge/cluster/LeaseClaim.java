@@ -46,7 +46,7 @@ final class LeaseClaim {
      * @return the run of the process that had it and did not answer; empty if nobody had it
      * @throws IllegalStateException if another process has it, naming its host, or no resolver finishes a removal
      */
-    public static String take(EdgesLog log, EdgeId edge, byte[] lease) throws InterruptedException {
+    static String take(EdgesLog log, EdgeId edge, byte[] lease) throws InterruptedException {
         return take(log, edge, lease, REMOVAL_TIMEOUT);
     }
 

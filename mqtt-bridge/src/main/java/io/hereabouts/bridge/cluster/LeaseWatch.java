@@ -8,9 +8,7 @@ import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.ops.HealthCheck;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,8 +35,9 @@ final class LeaseWatch implements AutoCloseable {
     private final Runnable onPing;
     private final BiConsumer<Loss, String> lost;
     private final TopicFollower follower;
-    private volatile boolean closing;
-    private volatile @Nullable String reason;
+
+    /** Whether it is closed, or has reported a loss. */
+    private volatile boolean done;
 
     /** How a lease is lost. */
     public enum Loss {
@@ -69,16 +68,11 @@ final class LeaseWatch implements AutoCloseable {
      * @param onPing called when the lease is to be renewed
      * @param lost called once, from the thread of the watch, with the reason
      */
-    public static LeaseWatch start(
+    static LeaseWatch start(
             EdgesLog log, EdgeId edge, String run, String before, Runnable onPing, BiConsumer<Loss, String> lost) {
         LeaseWatch watch = new LeaseWatch(log, edge, run, before, onPing, lost);
         watch.follower.start();
         return watch;
-    }
-
-    /** Why this edge has lost its lease; empty as long as it has it. */
-    public Optional<String> loss() {
-        return Optional.ofNullable(reason);
     }
 
     /** The health of its thread. */
@@ -87,7 +81,7 @@ final class LeaseWatch implements AutoCloseable {
     }
 
     private void read(EdgeEvent event) {
-        if (!event.edge().equals(edge) || reason != null || closing) {
+        if (!event.edge().equals(edge) || done) {
             return;
         }
         EdgeRegistry.Lease lease = log.registry().lease(edge);
@@ -110,15 +104,14 @@ final class LeaseWatch implements AutoCloseable {
     }
 
     private void lose(Loss loss, String why) {
-        String text = "edge '" + edge + "' has lost its lease: " + why;
-        reason = text;
-        lost.accept(loss, text);
+        done = true;
+        lost.accept(loss, "edge '" + edge + "' has lost its lease: " + why);
     }
 
     /** Ends; what is written about the edge from now on does not count. */
     @Override
     public void close() {
-        closing = true;
+        done = true;
         follower.close();
     }
 }

@@ -21,7 +21,7 @@ final class EdgeIds {
      *
      * @param directory where a generated id is kept; created if it is missing
      */
-    public static EdgeId of(StackSettings settings, Path directory) throws IOException {
+    static EdgeId of(StackSettings settings, Path directory) throws IOException {
         if (settings.edge().id().isPresent()) {
             return EdgeId.of(settings.edge().id().get());
         }

@@ -41,7 +41,9 @@ public final class Deliveries implements SessionListener {
      */
     private static final int TOKEN_BITS = 20;
 
-    /** Messages that HiveMQ may be storing at a time: enough to keep it busy, few enough for the next not to wait long. */
+    /**
+     * Messages that HiveMQ may be storing at a time: enough to keep it busy, few enough for the next not to wait long.
+     */
     private static final int MAX_ENQUEUING = 128;
 
     private final EdgeRuntime runtime;

@@ -4,7 +4,9 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.List;
 
-/** A feature that sees each new delivery before its fan-out. Called on the edge's thread, in the order of their list. */
+/**
+ * A feature that sees each new delivery before its fan-out. Called on the edge's thread, in the order of their list.
+ */
 public interface DeliveryInterceptor {
 
     /**

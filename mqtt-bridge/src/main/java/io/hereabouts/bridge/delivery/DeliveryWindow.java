@@ -59,7 +59,9 @@ final class DeliveryWindow<M> {
     /** A message that may be passed to the broker now, under this token. */
     public record Ready<M>(long token, M message) {}
 
-    /** @param persistent whether {@code window} and {@code maxBytes} bound everything, including what is with the broker */
+    /**
+     * @param persistent whether {@code window} and {@code maxBytes} bound everything, including what is with the broker
+     */
     private record Bounds(int window, long windowBytes, long maxBytes, boolean persistent) {}
 
     private final Bounds bounds;

@@ -294,7 +294,9 @@ final class ConnectAuthenticator {
         }
     }
 
-    /** The user that the client id belongs to, an empty name for all anonymous clients; empty if anybody may take it. */
+    /**
+     * The user that the client id belongs to, an empty name for all anonymous clients; empty if anybody may take it.
+     */
     Optional<String> owner(Connection connection) {
         return access.isSameUserOnly()
                 ? Optional.of(connection

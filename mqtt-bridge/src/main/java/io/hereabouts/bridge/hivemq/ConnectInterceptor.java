@@ -59,8 +59,8 @@ final class ConnectInterceptor
     private final Optional<ConnectAuthenticator> connectAuthenticator;
 
     /**
-     * The connections that have begun. HiveMQ does not report the end of those that it refuses by itself, so the keys are
-     * weak: HiveMQ holds them as long as the connection is open.
+     * The connections that have begun. HiveMQ does not report the end of those that it refuses by itself, so the keys
+     * are weak: HiveMQ holds them as long as the connection is open.
      */
     private final Map<ConnectionInformation, Connection> connections = Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -79,7 +79,7 @@ final class ConnectInterceptor
     private final Map<ConnectionInformation, RequestedWill> requestedWills =
             Collections.synchronizedMap(new WeakHashMap<>());
 
-    public ConnectInterceptor(
+    ConnectInterceptor(
             EdgeRuntime runtime,
             HiveMqBroker broker,
             Security security,

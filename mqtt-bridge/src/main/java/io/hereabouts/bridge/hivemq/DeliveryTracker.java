@@ -18,7 +18,7 @@ final class DeliveryTracker implements ClientInterceptor {
     private final Deliveries deliveries;
     private final Clock clock;
 
-    public DeliveryTracker(Deliveries deliveries, Clock clock) {
+    DeliveryTracker(Deliveries deliveries, Clock clock) {
         this.deliveries = deliveries;
         this.clock = clock;
     }

@@ -113,7 +113,6 @@ public final class HiveMqBroker implements Broker {
      */
     @Override
     public CompletionStage<Boolean> deliver(OutboundPublish message, long token) {
-
         Publication p = message.publication();
         try {
             return sdk().queues().add(message, NAMES.neighborhoodId(), token, () -> common(message));

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.hivemq;
 
+import com.hivemq.extension.sdk.api.packets.publish.AckReasonCode;
 import com.hivemq.extension.sdk.api.services.Services;
 import io.hereabouts.bridge.delivery.Deliveries;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
@@ -11,12 +12,16 @@ import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.WillMessages;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Registers an edge's interceptors, authenticators and authorizers with HiveMQ. */
 public final class Interceptors {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Interceptors.class);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     /** Who admits clients where there is no security file. */
@@ -86,10 +91,18 @@ public final class Interceptors {
                 var unused = preexisting.end(List.of(in.getClientInformation().getClientId()));
                 return;
             }
-            connection.permissions(new Permissions(context.getDefaultPermissions()));
-            ClientPipeline pipeline = ClientPipeline.of(in.getConnectionInformation());
-            packets.forEach(interceptor -> interceptor.install(connection, context, pipeline));
-            connects.install(connection, context, pipeline);
+            try {
+                connection.permissions(new Permissions(context.getDefaultPermissions()));
+                ClientPipeline pipeline = ClientPipeline.of(in.getConnectionInformation());
+                packets.forEach(interceptor -> interceptor.install(connection, context, pipeline));
+                connects.install(connection, context, pipeline);
+            } catch (RuntimeException | LinkageError e) {
+                // without interceptors HiveMQ would acknowledge what Kafka does not have
+                LOG.error("Failed to install the interceptors for client {}; disconnecting it", connection.client, e);
+                context.addPublishInboundInterceptor(
+                        (publish, out) -> out.preventPublishDelivery(AckReasonCode.UNSPECIFIED_ERROR));
+                var unused = broker.disconnect(connection.client, ReasonCode.UNSPECIFIED_ERROR, "internal error");
+            }
         });
         Futures.await(
                 broker.connected().thenCompose(preexisting::end).toCompletableFuture(),

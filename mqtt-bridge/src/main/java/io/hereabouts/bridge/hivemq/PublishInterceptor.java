@@ -39,7 +39,7 @@ final class PublishInterceptor implements ClientInterceptor {
     private final Publishing publishing;
     private final PublicationRecords records;
 
-    public PublishInterceptor(EdgeRuntime runtime, Broker broker, Security security, Publishing publishing) {
+    PublishInterceptor(EdgeRuntime runtime, Broker broker, Security security, Publishing publishing) {
         this.runtime = runtime;
         this.broker = broker;
         this.security = security;

@@ -69,7 +69,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
     private final StatusTopics statuses;
     private final ConstraintParser constraints;
 
-    public SubscribeInterceptor(
+    SubscribeInterceptor(
             EdgeRuntime runtime, Security security, SubscriptionService subscriptions, StatusTopics statuses) {
         this.runtime = runtime;
         this.security = security;

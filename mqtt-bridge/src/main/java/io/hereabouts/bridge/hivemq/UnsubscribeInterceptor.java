@@ -39,7 +39,7 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
     private final SubscriptionService subscriptions;
     private final StatusTopics statuses;
 
-    public UnsubscribeInterceptor(Broker broker, SubscriptionService subscriptions, StatusTopics statuses) {
+    UnsubscribeInterceptor(Broker broker, SubscriptionService subscriptions, StatusTopics statuses) {
         this.broker = broker;
         this.subscriptions = subscriptions;
         this.statuses = statuses;

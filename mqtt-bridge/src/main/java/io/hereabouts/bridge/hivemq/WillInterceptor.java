@@ -40,8 +40,7 @@ final class WillInterceptor {
     private final WillMessages wills;
     private final PublicationRecords records;
 
-    public WillInterceptor(
-            EdgeRuntime runtime, Broker broker, Security security, Publishing publishing, WillMessages wills) {
+    WillInterceptor(EdgeRuntime runtime, Broker broker, Security security, Publishing publishing, WillMessages wills) {
         this.runtime = runtime;
         this.broker = broker;
         this.security = security;
@@ -100,7 +99,8 @@ final class WillInterceptor {
 
     /**
      * Why an authenticated client may not have its will; empty if it may, or has none. A will that was found invalid is
-     * checked again with the ACL, so that nobody learns whether the world has an entity that they may not publish about.
+     * checked again with the ACL, so that nobody learns whether the world has an entity that they may not publish
+     * about.
      */
     Optional<RefusedWill> authorize(Connection connection, ConnectPacket connect, Acl acl) {
         BiPredicate<String, Optional<EntityId>> permitted =

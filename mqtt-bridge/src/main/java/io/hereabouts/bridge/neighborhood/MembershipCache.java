@@ -60,6 +60,7 @@ public final class MembershipCache implements Membership {
     private final TopicReader reader;
     private final TopicCatalogue topics;
     private final Supplier<Generations> generations;
+    private final boolean reportsEntries;
 
     /** The assigned partitions of {@code filters}, with their generations. */
     private final Map<TopicPartition, Integer> partitions = new HashMap<>();
@@ -67,8 +68,14 @@ public final class MembershipCache implements Membership {
     /** For each neighborhood, where {@code filters} ended when it was added: earlier slices are its initial state. */
     private final Map<NeighborhoodId, Map<TopicPartition, Long>> addedAt = new HashMap<>();
 
-    /** @param reader reads committed records; it may have other partitions, which stay assigned */
-    public MembershipCache(TopicReader reader, TopicCatalogue topics, Supplier<Generations> generations) {
+    /**
+     * @param reader reads committed records; it may have other partitions, which stay assigned
+     * @param reportsEntries whether changes say which entities have entered. That needs end offsets, so a new
+     *     neighborhood then waits until every partition has a leader
+     */
+    public MembershipCache(
+            TopicReader reader, TopicCatalogue topics, Supplier<Generations> generations, boolean reportsEntries) {
+        this.reportsEntries = reportsEntries;
         this.reader = reader;
         this.topics = topics;
         this.generations = generations;
@@ -84,7 +91,8 @@ public final class MembershipCache implements Membership {
         Map<TopicPartition, Integer> next = wanted.isEmpty() ? Map.of() : topics.filterPartitions(generations.get());
         boolean rewinds = !addedAt.keySet().containsAll(wanted);
         if (rewinds || !next.equals(partitions)) {
-            Map<TopicPartition, Long> ends = rewinds ? reader.consumer().endOffsets(next.keySet()) : Map.of();
+            Map<TopicPartition, Long> ends =
+                    rewinds && reportsEntries ? reader.consumer().endOffsets(next.keySet()) : Map.of();
             Set<TopicPartition> assignment = new HashSet<>(reader.consumer().assignment());
             assignment.removeAll(partitions.keySet());
             assignment.addAll(next.keySet());
@@ -101,7 +109,9 @@ public final class MembershipCache implements Membership {
         slices.values().forEach(held -> held.keySet().removeIf(place -> !partitions.containsValue(place.generation())));
     }
 
-    /** Applies a record of {@code filters}, if it is a slice of a followed neighborhood and newer than the cached one. */
+    /**
+     * Applies a record of {@code filters}, if it is a slice of a followed neighborhood and newer than the cached one.
+     */
     public Optional<Change> apply(ConsumerRecord<byte[], byte[]> record) {
         TopicPartition partition = new TopicPartition(record.topic(), record.partition());
         Integer generation = partitions.get(partition);
@@ -114,7 +124,7 @@ public final class MembershipCache implements Membership {
             if (added == null) {
                 return Optional.empty();
             }
-            boolean initial = record.offset() < added.getOrDefault(partition, 0L);
+            boolean initial = !reportsEntries || record.offset() < added.getOrDefault(partition, 0L);
             return apply(neighborhood, new Place(generation, record.partition()), held(record))
                     .map(change -> initial ? new Change(neighborhood, Set.of(), change.left()) : change);
         } catch (UndecodableException e) {

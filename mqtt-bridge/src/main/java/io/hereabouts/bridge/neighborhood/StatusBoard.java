@@ -22,7 +22,7 @@ final class StatusBoard {
      * Topic filters that a client may have here: at each change each of them is compared with each of its
      * neighborhoods.
      */
-    public static final int MAX_FILTERS = 100;
+    static final int MAX_FILTERS = 100;
 
     /** Sends statuses to clients. */
     public interface Output {
@@ -37,7 +37,7 @@ final class StatusBoard {
     private final Map<String, Map<TopicFilter, Boolean>> wanted = new HashMap<>();
 
     /** @param subscriptions that are served */
-    public StatusBoard(SubscriptionTable subscriptions, Output output) {
+    StatusBoard(SubscriptionTable subscriptions, Output output) {
         this.subscriptions = subscriptions;
         this.output = output;
     }

@@ -26,13 +26,14 @@ public final class BridgedMessages {
         if (!config.publish().bridged().isEmpty()) {
             runtime.gauge("hereabouts.edge.retained.messages.bytes", retained::bytes);
             RetainedMessagesReader.start(runtime, retained, broker);
-            var unused = DeliveryConsumer.open(
+            // not earlier: the first clients must not get what was published while the edge started
+            runtime.afterStart(() -> DeliveryConsumer.open(
                     runtime,
                     "messages",
                     config.topics().messages(),
                     config.persistsSessions() ? DeliveryConsumer.Start.CONTINUE : DeliveryConsumer.Start.END,
                     config.topics().messagesGroup(config.edge()),
-                    new BridgedMessageDispatcher(runtime, retained, broker));
+                    new BridgedMessageDispatcher(runtime, retained, broker)));
         }
         return new MessageWriter(producers, config.topics(), retained, publications, runtime.clock());
     }

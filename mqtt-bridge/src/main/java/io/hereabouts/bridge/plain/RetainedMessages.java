@@ -29,12 +29,12 @@ final class RetainedMessages {
     private final AtomicLong bytes = new AtomicLong();
 
     /** @param maxBytes of memory that {@link #hasCapacity} allows */
-    public RetainedMessages(long maxBytes) {
+    RetainedMessages(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
     /** The key of the retained message on a topic; it has no entity. */
-    public static RetainedKey key(String topic) {
+    static RetainedKey key(String topic) {
         return new RetainedKey(topic, "");
     }
 

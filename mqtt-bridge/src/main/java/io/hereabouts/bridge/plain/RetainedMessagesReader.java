@@ -116,7 +116,6 @@ final class RetainedMessagesReader {
     }
 
     private CompletableFuture<Void> settle(String name) {
-
         Retained last = retained.get(name, runtime.now()).orElse(null);
         if (last == null) {
             return broker.clearRetained(name).toCompletableFuture();

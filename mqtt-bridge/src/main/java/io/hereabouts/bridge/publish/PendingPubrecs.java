@@ -42,9 +42,9 @@ public final class PendingPubrecs {
     }
 
     /**
-     * Whether a PUBLISH that comes was taken before. HiveMQ calls the inbound interceptor for such a one, too, if it has
-     * lost its notes of the client id: it drops them when any connection with that id ends whose session is not to last,
-     * even one that it refused.
+     * Whether a PUBLISH that comes was taken before. HiveMQ calls the inbound interceptor for such a one, too, if it
+     * has lost its notes of the client id: it drops them when any connection with that id ends whose session is not to
+     * last, even one that it refused.
      */
     public boolean isAccepted(String client, int packetId) {
         return of(client, packetId)

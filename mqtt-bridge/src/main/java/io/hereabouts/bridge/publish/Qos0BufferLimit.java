@@ -12,7 +12,7 @@ final class Qos0BufferLimit {
     private final AtomicLong inFlight = new AtomicLong();
 
     /** @param bytes that may be in flight at a time */
-    public Qos0BufferLimit(long bytes) {
+    Qos0BufferLimit(long bytes) {
         this.bytes = bytes;
     }
 

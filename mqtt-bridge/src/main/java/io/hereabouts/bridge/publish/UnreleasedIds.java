@@ -53,7 +53,7 @@ final class UnreleasedIds implements AutoCloseable {
      *
      * @throws UncheckedIOException if the file cannot be made or read
      */
-    public static UnreleasedIds open(Path directory) {
+    static UnreleasedIds open(Path directory) {
         Path path = directory.resolve("hereabouts-unreleased");
         try {
             Files.createDirectories(directory);
@@ -81,7 +81,8 @@ final class UnreleasedIds implements AutoCloseable {
     /**
      * The id for a PUBLISH: the one that it had if it was taken before, else the fresh one, which is kept.
      *
-     * @param checksum of the message: a release may be lost with the machine, and another message must not get the id then
+     * @param checksum of the message: a release may be lost with the machine, and another message must not get the id
+     *     then
      * @param fresh 32 hex digits
      */
     public synchronized String idOf(String clientId, int packetId, int checksum, String fresh) {

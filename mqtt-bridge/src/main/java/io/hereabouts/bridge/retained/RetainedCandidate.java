@@ -10,8 +10,8 @@ import java.util.Set;
  * they got it when it was published.
  *
  * @param subscriptions new subscriptions
- * @param neighborhoods those that the entity has come into, each with a number as in {@link RetainedRequest#since}: only
- *     subscriptions that were served by then are meant
+ * @param neighborhoods those that the entity has come into, each with a number as in {@link RetainedRequest#since}:
+ *     only subscriptions that were served by then are meant
  */
 record RetainedCandidate(Retained retained, Set<Subscription> subscriptions, Map<NeighborhoodId, Long> neighborhoods) {
 

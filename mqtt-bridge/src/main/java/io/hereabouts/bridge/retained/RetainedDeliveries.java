@@ -50,7 +50,7 @@ final class RetainedDeliveries {
     private final Map<Subscription.Key, Long> since = new HashMap<>();
     private long clock;
 
-    public RetainedDeliveries(
+    RetainedDeliveries(
             SubscriptionTable subscriptions, RetainedTable table, ClientDeliveries deliveries, Requests requests) {
         this.subscriptions = subscriptions;
         this.table = table;

@@ -65,7 +65,7 @@ final class RetainedFeed {
     private long servedUpTo;
 
     /** @param graceMillis how long after a publication is in Kafka its retained record may follow */
-    public RetainedFeed(RetainedTable table, Membership members, long graceMillis) {
+    RetainedFeed(RetainedTable table, Membership members, long graceMillis) {
         this.table = table;
         this.members = members;
         this.graceMillis = graceMillis;

@@ -55,7 +55,9 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
         return writer;
     }
 
-    /** Follows the Kafka topic. A retained publication is delivered only when all that was routed before it has been. */
+    /**
+     * Follows the Kafka topic. A retained publication is delivered only when all that was routed before it has been.
+     */
     public void start(DeliveryProgress progress) {
         reader.start(runtime.own(new RoutingWatermark(runtime, progress, generations.get())), deliveries);
     }

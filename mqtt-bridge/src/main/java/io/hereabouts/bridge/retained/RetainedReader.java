@@ -64,7 +64,7 @@ final class RetainedReader implements RetainedDeliveries.Requests {
         this.table = table;
         this.writer = writer;
         this.generations = generations;
-        this.members = new MembershipCache(reader, runtime.config().topics(), generations);
+        this.members = new MembershipCache(reader, runtime.config().topics(), generations, /* reportsEntries= */ true);
         this.log = new RetainedLog(table, () -> runtime.metrics().ignored("undecodable"));
         this.feed = new RetainedFeed(
                 table,

@@ -44,7 +44,7 @@ final class RetainedTable {
     private long tombstoneBytes;
 
     /** @param maxBytes of memory that {@link #hasCapacity} allows */
-    public RetainedTable(long maxBytes) {
+    RetainedTable(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 

@@ -36,7 +36,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
      * @param topic {@code retained}
      * @param table where memory is reserved for what is in flight
      */
-    public RetainedWriter(PublicationWriter publications, EdgeProducer producer, String topic, RetainedTable table) {
+    RetainedWriter(PublicationWriter publications, EdgeProducer producer, String topic, RetainedTable table) {
         this.publications = publications;
         this.producer = producer;
         this.topic = topic;

@@ -236,7 +236,10 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
      * @throws IllegalStateException if the edge was fenced while it started
      */
     public void start() {
-        afterStart.forEach(Runnable::run);
+        // by index: a task may add others
+        for (int i = 0; i < afterStart.size() && !isFenced(); i++) {
+            afterStart.get(i).run();
+        }
         if (isFenced()) {
             throw new IllegalStateException(fenced.join());
         }

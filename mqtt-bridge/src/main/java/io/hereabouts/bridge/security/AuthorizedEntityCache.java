@@ -8,7 +8,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.kafka.TopicReader;
-import io.hereabouts.schemas.ops.Started;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -31,7 +31,7 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
 
     private final EdgeRuntime runtime;
     private final Supplier<Generations> generations;
-    private final Started followers = new Started();
+    private final Set<TopicFollower> followers = new HashSet<>();
 
     /** Loads entities for a changed security file: that may take long, and the file may change again meanwhile. */
     private final ScheduledExecutorService loader = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -86,8 +86,7 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
         start(loaded.follower());
         entities = loaded;
         if (before != null) {
-            runtime.unwatch(before.follower());
-            before.follower().close();
+            stop(before.follower());
         }
     }
 
@@ -100,7 +99,8 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
         followed = wanted;
         if (members == null) {
             TopicReader reader = reader("filters");
-            MembershipCache cache = new MembershipCache(reader, runtime.config().topics(), generations);
+            MembershipCache cache =
+                    new MembershipCache(reader, runtime.config().topics(), generations, /* reportsEntries= */ false);
             members = cache;
             start(new TopicFollower(reader, () -> {
                 cache.follow(followed);
@@ -117,9 +117,16 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
         if (closed) {
             follower.close();
         } else {
-            runtime.watch(followers.add(follower));
+            followers.add(follower);
+            runtime.watch(follower);
             follower.start();
         }
+    }
+
+    private synchronized void stop(TopicFollower follower) {
+        followers.remove(follower);
+        runtime.unwatch(follower);
+        follower.close();
     }
 
     /** Whether the world has the entity; false if entities are not loaded. */
@@ -141,9 +148,16 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        closed = true;
+    public void close() {
         loader.shutdownNow();
-        followers.close();
+        try {
+            loader.awaitTermination(5, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        synchronized (this) {
+            closed = true;
+            followers.forEach(TopicFollower::close);
+        }
     }
 }

@@ -71,7 +71,6 @@ final class EntityReader {
     }
 
     private void apply(ConsumerRecord<byte[], byte[]> record) {
-
         String id = new String(record.key(), StandardCharsets.UTF_8);
         if (record.value() == null) {
             entities.remove(id);

@@ -61,7 +61,7 @@ final class Claims {
     private final Output output;
     private final Map<String, Own> own = new HashMap<>();
 
-    public Claims(Claim.Holder holder, Output output) {
+    Claims(Claim.Holder holder, Output output) {
         this.holder = holder;
         this.output = output;
     }

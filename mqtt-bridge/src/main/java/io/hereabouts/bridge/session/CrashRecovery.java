@@ -23,7 +23,7 @@ final class CrashRecovery {
      * @return the claims of all edges if sessions are persistent, else none
      * @throws IllegalStateException if Kafka is unavailable
      */
-    public static StoredClaims run(EdgeRuntime runtime, Generations generations) throws InterruptedException {
+    static StoredClaims run(EdgeRuntime runtime, Generations generations) throws InterruptedException {
         KafkaConnection kafka = runtime.config().kafka();
         TopicCatalogue topics = runtime.config().topics().at(generations.published());
         EdgeId edge = runtime.config().edge();

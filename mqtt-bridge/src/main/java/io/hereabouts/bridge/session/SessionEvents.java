@@ -6,7 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Keeps the {@link SessionTable}, and calls the {@link SessionListener}s as their contract says. For the edge's thread. */
+/**
+ * Keeps the {@link SessionTable}, and calls the {@link SessionListener}s as their contract says. For the edge's thread.
+ */
 public final class SessionEvents {
 
     private final SessionTable table;

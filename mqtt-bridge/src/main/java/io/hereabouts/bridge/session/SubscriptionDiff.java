@@ -111,7 +111,7 @@ final class SubscriptionDiff {
     private Set<Difference> last = Set.of();
 
     /** @param secured whether there is a security file, so that clients have only what their ACL grants */
-    public SubscriptionDiff(boolean secured) {
+    SubscriptionDiff(boolean secured) {
         this.secured = secured;
     }
 

@@ -41,7 +41,7 @@ final class SubscriptionReconciler {
 
     private boolean running;
 
-    public SubscriptionReconciler(
+    SubscriptionReconciler(
             EdgeRuntime runtime,
             Broker broker,
             Sessions sessions,

@@ -37,7 +37,7 @@ final class RerouteWriter {
     private long inFlightBytes;
 
     /** @param loop the edge's thread */
-    public RerouteWriter(Sink sink, Executor loop) {
+    RerouteWriter(Sink sink, Executor loop) {
         this.sink = sink;
         this.loop = loop;
     }

@@ -42,8 +42,7 @@ final class SubscriptionRecovery {
      * @return the subscriptions that are, and the groups that were shared
      * @throws IllegalStateException if Kafka is unavailable
      */
-    public static SubscriptionStore.Recovered run(
-            EdgeConfig config, EdgeProducer producer, Predicate<String> isPersistent) {
+    static SubscriptionStore.Recovered run(EdgeConfig config, EdgeProducer producer, Predicate<String> isPersistent) {
         TopicCatalogue topics = config.topics();
         EdgeId edge = config.edge();
         List<EdgeStateRecord> found = EdgeStateRecord.find(config.kafka(), topics, edge);

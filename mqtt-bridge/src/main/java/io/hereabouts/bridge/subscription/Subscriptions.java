@@ -359,7 +359,9 @@ public final class Subscriptions {
         return applied.accept(generation, partition, owner);
     }
 
-    /** A router has applied the filters up to the offset; {@link #appliedMoved} has to follow. False if it is fenced. */
+    /**
+     * A router has applied the filters up to the offset; {@link #appliedMoved} has to follow. False if it is fenced.
+     */
     public boolean applied(int generation, int partition, long owner, long offset) {
         return applied.applied(generation, partition, owner, offset);
     }

@@ -60,7 +60,7 @@ final class Wills {
     private long bytes;
 
     /** @param maxBytes of all wills together */
-    public Wills(Output output, long maxBytes) {
+    Wills(Output output, long maxBytes) {
         this.output = output;
         this.maxBytes = maxBytes;
     }

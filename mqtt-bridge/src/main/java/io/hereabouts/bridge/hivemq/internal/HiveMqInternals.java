@@ -21,7 +21,9 @@ public final class HiveMqInternals {
 
     private static final int GRACE_MILLIS_IN_MEMORY = 50;
 
-    /** Into how many databases HiveMQ divides each kind of data; opening its own 64 takes seconds. Must never change. */
+    /**
+     * Into how many databases HiveMQ divides each kind of data; opening its own 64 takes seconds. Must never change.
+     */
     private static final int BUCKETS = 16;
 
     private static final int BUCKETS_IN_MEMORY = 64;
@@ -60,9 +62,8 @@ public final class HiveMqInternals {
      * client that was offline was one, the next got a lower number: it was read first, and then the PUBREL in its
      * place, at which HiveMQ fails each time that it reads the queue. The client got nothing any more.
      *
-     * <p>So each start begins at a number that stands for the time: a billion messages a second would have to be queued for
-     * an earlier run to have come that far.
-     * To be called when HiveMQ has read its queues, and before it listens.
+     * <p>So each start begins at a number that stands for the time: a billion messages a second would have to be queued
+     * for an earlier run to have come that far. To be called when HiveMQ has read its queues, and before it listens.
      */
     public static void advanceQueueNumbers(long now) {
         ClientQueuePersistenceSerializer.NEXT_PUBLISH_NUMBER.accumulateAndGet(
