@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.ResolverConfig;
@@ -257,7 +258,8 @@ class EdgeRemovalIT {
         assertThat(log.registry().removal(edge)).isNull();
         assertThat(log.registry().lease(edge)).isNull();
         assertThat(leftovers()).isEmpty();
-        assertThat(hasTopic()).isFalse();
+        // the controller has deleted it; the broker, which is asked, learns of that a moment later
+        await().until(() -> !hasTopic());
         assertThat(count("removed")).isPositive();
     }
 
