@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -31,7 +30,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,10 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("chaos")
 class SubackMeansActiveIT {
 
-    private static final UnaryOperator<EdgeConfig.Builder> LIMITS =
-            builder -> builder.publishTimeout(Duration.ofSeconds(30))
-                    .subscribeTimeout(Duration.ofSeconds(15))
-                    .maxPacket(4 << 20);
     private static final int SUBSCRIBERS = 4;
     private static final int ROUNDS = Integer.getInteger("hereabouts.suback.rounds", 300);
     private static final int KILLS = 1 + ROUNDS / 500;
@@ -71,7 +65,13 @@ class SubackMeansActiveIT {
 
     @Test
     void shouldMatchWhatIsPublishedFromTheSubacksCallback() throws Exception {
-        try (SplitStack stack = SplitStack.start(city, directory, LIMITS, new SimpleMeterRegistry())) {
+        try (SplitStack stack = SplitStack.start(
+                city,
+                directory,
+                builder -> builder.publishTimeout(Duration.ofSeconds(30))
+                        .subscribeTimeout(Duration.ofSeconds(15))
+                        .maxPacket(4 << 20),
+                new SimpleMeterRegistry())) {
             int near = stack.eastPort();
             int far = stack.westPort();
             TwoRouters routers = stack.routers();
