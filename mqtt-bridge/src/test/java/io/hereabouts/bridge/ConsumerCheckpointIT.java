@@ -75,8 +75,16 @@ class ConsumerCheckpointIT {
         CommittedCheckpoint stopped;
         do {
             publish(publisher, rounds++);
-            // it reads faster than HiveMQ takes
-            persistentEdge().close();
+            try (Edge edge = persistentEdge()) {
+                // it reads faster than HiveMQ takes, and the client that gets little does not wait for the others
+                await().atMost(Duration.ofMinutes(1))
+                        .pollInterval(Duration.ofMillis(10))
+                        .until(() -> edge.client("gets-little")
+                                        .orElseThrow()
+                                        .backlog()
+                                        .inBroker()
+                                >= LITTLE);
+            }
             stopped = checkpoint();
         } while (stopped.read() == stopped.offset() && rounds < ATTEMPTS);
         CommittedCheckpoint at = stopped;
