@@ -18,10 +18,12 @@ import java.sql.Statement;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands on a world in PostGIS, which a query fills. */
+@Tag("slow")
 final class PostgisWorldCommandsIT {
 
     private static EmbeddedKafka kafka;

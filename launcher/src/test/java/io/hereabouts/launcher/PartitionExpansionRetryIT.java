@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a killed or aborted partition expansion has left does not block the next. Only Kafka runs. */
+@Tag("chaos")
 class PartitionExpansionRetryIT {
 
     @TempDir

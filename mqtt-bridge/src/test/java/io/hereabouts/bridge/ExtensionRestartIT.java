@@ -27,6 +27,7 @@ import java.util.Optional;
 import org.assertj.core.util.introspection.FieldSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The edge is stopped and started in a HiveMQ that goes on, with its clients. HiveMQ CE has no switch for that, so the
  * test calls what starts and stops its extensions.
  */
+@Tag("slow")
 class ExtensionRestartIT {
     private static final String ID = "hereabouts";
     private static final String ZONE = EdgeStack.descriptor("zone/1");

@@ -13,10 +13,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sessions of an edge with authentication, across a restart. */
+@Tag("slow")
 class SecuredRestartIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;

@@ -13,9 +13,11 @@ import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A router that has never run meets 40,000 filter records and publications that wait. */
+@Tag("slow")
 class FirstStartIT {
 
     private static final int NEIGHBORHOODS = 20_000;

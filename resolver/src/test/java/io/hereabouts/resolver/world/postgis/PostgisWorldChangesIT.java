@@ -28,11 +28,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a reader of changes gets on with connections that end, and with a log that forgets. */
+@Tag("slow")
 final class PostgisWorldChangesIT extends WorldChangesContract {
 
     private static final Duration LONG = Duration.ofSeconds(60);
