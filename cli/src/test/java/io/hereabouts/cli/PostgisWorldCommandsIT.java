@@ -98,6 +98,18 @@ final class PostgisWorldCommandsIT {
         }
     }
 
+    @Test
+    void shouldDeleteACategoryAndThenAll() throws Exception {
+        run("world", "generate");
+
+        assertThat(run("world", "delete", "--category", "parking", "--yes").out())
+                .contains("72 entities deleted");
+        assertThat(run("world", "list").out()).contains("detector").doesNotContain("parking");
+
+        run("world", "delete", "--all", "--yes");
+        assertThat(run("world", "list").out()).isEmpty();
+    }
+
     private static boolean isTrue(Statement sql, String query) throws SQLException {
         try (ResultSet row = sql.executeQuery(query)) {
             return row.next() && row.getBoolean(1);

@@ -200,6 +200,31 @@ class WorldCommandsIT {
         assertThat(kafka("world", "list", "--category", "tall").out()).isEmpty();
     }
 
+    @Test
+    @Order(70)
+    void shouldDeleteACategoryAndThenAllAfterAPreview() throws Exception {
+        kafka("world", "import", poles("oak/", "1", "2").toString(), "--category", "tree/oak");
+        kafka("world", "import", poles("top/", "1").toString(), "--category", "treetop");
+
+        CommandResult preview = kafka("world", "delete", "--category", "tree", "--dry-run");
+        assertThat(preview.err().lines()).containsExactly("        2  tree/oak", "2 entities: oak/1, oak/2");
+        assertThat(preview.out()).contains("2 entities would be deleted");
+        assertUsage(kafka("world", "delete", "--category", "tree"), "--category needs --yes");
+        assertUsage(kafka("world", "delete", "--all"), "--all needs --yes");
+        assertUsage(kafka("world", "delete", "oak/1", "--all", "--yes"), "expected ids, --category or --all");
+        assertUsage(kafka("world", "delete", "--yes"), "expected ids, --category or --all");
+        assertUsage(kafka("world", "delete", "--category", "trees", "--yes"), "no entity has the category trees");
+
+        assertThat(kafka("world", "delete", "--category", "tree", "--yes").out())
+                .contains("2 entities deleted");
+        assertThat(kafka("world", "list").out()).contains("treetop").doesNotContain("tree/oak");
+
+        assertThat(kafka("world", "delete", "--all", "--yes").code()).isZero();
+        assertThat(kafka("world", "stats", "--json").json().path("entities").asInt(-1))
+                .isZero();
+        assertThat(kafka("world", "delete", "--all", "--yes").out()).startsWith("0 entities deleted");
+    }
+
     private Path poles(String prefix, String... numbers) throws Exception {
         StringBuilder lines = new StringBuilder();
         for (String number : numbers) {

@@ -4,16 +4,22 @@ import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.settings.StackSettings;
+import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,16 +31,28 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "delete",
         mixinStandardHelpOptions = true,
-        description = "Deletes entities of the world at once. If one of them is not there, nothing is deleted.")
+        description = {
+            "Deletes entities by id, those of a category, or all. If an id is unknown, nothing is deleted.",
+            "--category and --all show what would be deleted and ask first."
+        })
 final class WorldDeleteCommand implements Callable<Integer> {
 
     @Mixin
     private SettingsOptions options;
 
-    @Parameters(arity = "1..*", paramLabel = "ID", description = "of an entity; @FILE stands for the ids in a file")
+    @Parameters(arity = "0..*", paramLabel = "ID", description = "of an entity; @FILE stands for the ids in a file")
     private List<String> given = List.of();
 
-    @Option(names = "--dry-run", description = "look whether they are there, delete nothing")
+    @Option(names = "--category", paramLabel = "PATH", description = "delete the entities of this category and below")
+    private @Nullable String category;
+
+    @Option(names = "--all", description = "delete every entity")
+    private boolean all;
+
+    @Option(names = "--yes", description = "with --category or --all: do not ask")
+    private boolean yes;
+
+    @Option(names = "--dry-run", description = "check and show what would be deleted, delete nothing")
     private boolean dryRun;
 
     @Option(names = "--json", description = "print the summary as JSON")
@@ -47,11 +65,22 @@ final class WorldDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Set<EntityId> ids = ids();
+        if ((given.isEmpty() ? 0 : 1) + (category == null ? 0 : 1) + (all ? 1 : 0) != 1) {
+            throw new InputException("expected ids, --category or --all, one of them");
+        }
+        boolean asks = given.isEmpty() && !dryRun && !yes;
+        if (asks && Terminal.find().isEmpty()) {
+            throw new InputException((all ? "--all" : "--category")
+                    + " needs --yes without a terminal; --dry-run shows what would be deleted");
+        }
         StackSettings settings = options.load();
         Wiring wiring = Wiring.of(settings);
-        requireKnown(ids, settings, wiring);
-        try (WorldTarget target = dryRun ? WorldTarget.nowhere() : Connections.target(settings, wiring)) {
+        Set<EntityId> ids = given.isEmpty() ? previewed(settings, wiring) : known(settings, wiring);
+        if (asks && !ids.isEmpty() && !Deletions.isConfirmed(ids)) {
+            ids = Set.of();
+        }
+        try (WorldTarget target =
+                dryRun || ids.isEmpty() ? WorldTarget.nowhere() : Connections.target(settings, wiring)) {
             for (EntityId id : ids) {
                 target.delete(id);
             }
@@ -62,12 +91,10 @@ final class WorldDeleteCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Set<EntityId> ids() throws InputException {
-        return InputException.checked(
+    /** The ids that were given, if the world has them all. */
+    private Set<EntityId> known(StackSettings settings, Wiring wiring) throws Exception {
+        Set<EntityId> ids = InputException.checked(
                 "", () -> given.stream().map(EntityId::of).collect(Collectors.toCollection(TreeSet::new)));
-    }
-
-    private static void requireKnown(Set<EntityId> ids, StackSettings settings, Wiring wiring) throws Exception {
         try (WorldSource world = Connections.world(settings, wiring)) {
             Set<EntityId> unknown = world.world().missing(ids).ids();
             if (!unknown.isEmpty()) {
@@ -75,5 +102,30 @@ final class WorldDeleteCommand implements Callable<Integer> {
                         + unknown.stream().sorted().map(EntityId::value).collect(Collectors.joining(", ")));
             }
         }
+        return ids;
+    }
+
+    /** The ids in the category, or all; prints how many of each category they are. */
+    private Set<EntityId> previewed(StackSettings settings, Wiring wiring) throws Exception {
+        String path = category;
+        Category only = path == null ? null : InputException.checked("--category: ", () -> Category.of(path));
+        Set<EntityId> ids = new TreeSet<>();
+        Map<String, Long> counts = new TreeMap<>();
+        try (WorldSource world = Connections.world(settings, wiring)) {
+            world.world().scan(entity -> {
+                if (only == null || entity.isA(only)) {
+                    ids.add(entity.id());
+                    entity.categories().forEach(c -> counts.merge(c.path(), 1L, Long::sum));
+                }
+            });
+        }
+        if (only != null && ids.isEmpty()) {
+            throw new InputException(
+                    "nothing is deleted, no entity has the category " + path + "; 'world list' shows the categories");
+        }
+        PrintWriter err = spec.commandLine().getErr();
+        counts.forEach((name, count) -> err.printf("%9d  %s%n", count, name));
+        err.println(ids.size() + " entities" + Deletions.firstOf(ids));
+        return ids;
     }
 }

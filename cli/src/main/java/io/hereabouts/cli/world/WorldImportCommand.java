@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,8 +39,6 @@ import picocli.CommandLine.Spec;
             "A feature that is wrong is reported and counted, the rest is imported. Entities that exist are replaced."
         })
 final class WorldImportCommand implements Callable<Integer> {
-
-    private static final int SHOWN = 10;
 
     @Mixin
     private SettingsOptions options;
@@ -146,19 +143,12 @@ final class WorldImportCommand implements Callable<Integer> {
         spec.commandLine()
                 .getErr()
                 .println(missing.size() + " entities of the world belong to this source and are not in it"
-                        + (missing.isEmpty() ? "" : ": ")
-                        + missing.stream().limit(SHOWN).map(EntityId::value).collect(Collectors.joining(", "))
-                        + (missing.size() > SHOWN ? ", …" : ""));
+                        + Deletions.firstOf(missing));
         return missing;
     }
 
     private boolean isConfirmed(SortedSet<EntityId> missing) {
-        if (yes) {
-            return true;
-        }
-        return Terminal.find()
-                .map(terminal -> terminal.confirms("delete these " + missing.size() + " entities?"))
-                .orElse(false);
+        return yes || Deletions.isConfirmed(missing);
     }
 
     private static long delete(SortedSet<EntityId> missing, WorldTarget target) throws Exception {
