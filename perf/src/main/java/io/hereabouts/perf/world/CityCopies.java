@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.util.AffineTransformation;
@@ -27,9 +28,6 @@ import org.locationtech.jts.geom.util.AffineTransformation;
  * as they were, so that moving rounds no coordinate: what met exactly still does.
  */
 public final class CityCopies {
-
-    /** Between these, doubles are equally far from each other. */
-    private static final Envelope SAME_DENSITY = new Envelope(8, 16, 32, 64);
 
     private static final double GAP = 1.05;
 
@@ -64,12 +62,12 @@ public final class CityCopies {
     public List<PhysicalEntity> entities(int total) throws MeasurementException {
         double east = stepOver(box.getWidth());
         double north = stepOver(box.getHeight());
+        Envelope limits = sameDensity(box.centre());
         int cityCount = (total + size - 1) / size;
-        int columns = (int) Math.min(Math.ceil(Math.sqrt(cityCount)), Math.floor(SAME_DENSITY.getWidth() / east));
+        int columns = (int) Math.min(Math.ceil(Math.sqrt(cityCount)), Math.floor(limits.getWidth() / east));
         int rows = (cityCount + columns - 1) / columns;
-        double west =
-                first(box.getMinX(), box.getMaxX(), east, columns, SAME_DENSITY.getMinX(), SAME_DENSITY.getMaxX());
-        double south = first(box.getMinY(), box.getMaxY(), north, rows, SAME_DENSITY.getMinY(), SAME_DENSITY.getMaxY());
+        double west = first(box.getMinX(), box.getMaxX(), east, columns, limits.getMinX(), limits.getMaxX());
+        double south = first(box.getMinY(), box.getMaxY(), north, rows, limits.getMinY(), limits.getMaxY());
         List<PhysicalEntity> entities = new ArrayList<>(total);
         for (int i = 0; entities.size() < total; i++) {
             int column = i % columns;
@@ -84,6 +82,13 @@ public final class CityCopies {
             }
         }
         return entities;
+    }
+
+    /** The box around a place in which doubles are equally far from each other: between two powers of two. */
+    private static Envelope sameDensity(Coordinate place) {
+        double x = Math.scalb(Math.signum(place.x), Math.getExponent(place.x));
+        double y = Math.scalb(Math.signum(place.y), Math.getExponent(place.y));
+        return new Envelope(x, 2 * x, y, 2 * y);
     }
 
     /** The smallest power of two that leaves a gap between cities. */

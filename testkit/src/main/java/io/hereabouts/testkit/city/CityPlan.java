@@ -20,8 +20,8 @@ final class CityPlan {
     private static final GeometryFactory GEOMETRY = new GeometryFactory();
     private static final double MICRO = 1_000_000;
 
-    /** South-west corner and width of a zone, in millionths of a degree: about 815 m by 834 m in Berlin. */
-    private static final int WEST = 13_350_000;
+    /** South-west corner and width of a zone, in millionths of a degree: about 815 m by 834 m. */
+    private static final int WEST = -30_000_000;
 
     private static final int SOUTH = 52_450_000;
     private static final int ZONE_LON = 12_000;

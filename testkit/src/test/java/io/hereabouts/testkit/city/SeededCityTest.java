@@ -12,6 +12,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.locationtech.jts.geom.Envelope;
 
 class SeededCityTest {
 
@@ -34,9 +36,23 @@ class SeededCityTest {
         assertThat(of("detector")).hasSize(108);
         assertThat(texts(city).get(0))
                 .isEqualTo(
-                        "zone/1 [zone/district] POLYGON ((13.35 52.45, 13.362 52.45, 13.361596 52.457792, 13.35 52.4575, 13.35 52.45))");
+                        "zone/1 [zone/district] POLYGON ((-30 52.45, -29.988 52.45, -29.988404 52.457792, -30 52.4575, -30 52.45))");
         assertThat(texts(city).get(texts(city).size() - 1))
-                .isEqualTo("detector/108 [detector] POINT (13.36724 52.490459)");
+                .isEqualTo("detector/108 [detector] POINT (-29.98276 52.490459)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 200})
+    void shouldLieInTheOpenAtlantic(int size) {
+        Envelope city = new Envelope();
+        SeededCity.generate(1, size)
+                .entities()
+                .forEach(entity -> city.expandToInclude(entity.geometry().getEnvelopeInternal()));
+
+        Envelope ocean = new Envelope(-40, -20, 46, 55);
+        assertThat(ocean.covers(city))
+                .as("%s is more than 500 km from land", city)
+                .isTrue();
     }
 
     @ParameterizedTest
