@@ -19,6 +19,7 @@ import java.time.zone.ZoneOffsetTransition;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ public final class EventTimes {
     /** Format: milliseconds since 1970-01-01T00:00Z. */
     static final String EPOCH_MILLIS = "epoch-millis";
 
-    /** Format: ISO 8601 such as {@code 2024-03-01T05:00:00}, with or without offset. */
+    /** Format: ISO 8601 such as {@code 2024-03-01T05:00:00}, as {@link IsoTimes} reads it. */
     static final String ISO = "iso";
 
     private static final Pattern SECONDS = Pattern.compile("-?\\d{1,12}(\\.\\d{1,30})?");
@@ -49,7 +50,7 @@ public final class EventTimes {
     private final ZoneId zone;
     private final boolean shiftGaps;
     private final Overlap overlap;
-    private final DateTimeFormatter formatter;
+    private final Function<String, TemporalAccessor> parser;
 
     private EventTimes(
             List<String> columns,
@@ -57,13 +58,13 @@ public final class EventTimes {
             ZoneId zone,
             boolean shiftGaps,
             Overlap overlap,
-            DateTimeFormatter formatter) {
+            Function<String, TemporalAccessor> parser) {
         this.columns = List.copyOf(columns);
         this.format = format;
         this.zone = zone;
         this.shiftGaps = shiftGaps;
         this.overlap = overlap;
-        this.formatter = formatter;
+        this.parser = parser;
     }
 
     static boolean needsZone(String format) {
@@ -74,11 +75,11 @@ public final class EventTimes {
      * @param format one of the constants, or a pattern of {@link DateTimeFormatter}
      * @param shiftGaps whether local times that daylight saving leaves out are shifted, else refused
      * @param overlap what local times are that come twice
-     * @throws IllegalArgumentException if the pattern is none, or does not give a date
+     * @throws IllegalArgumentException if the pattern is none, does not give a date, or has a time of day that it cannot read
      */
     static EventTimes of(List<String> columns, String format, ZoneId zone, boolean shiftGaps, Overlap overlap) {
         if (!needsZone(format) || format.equals(ISO)) {
-            return new EventTimes(columns, format, zone, shiftGaps, overlap, DateTimeFormatter.ISO_DATE_TIME);
+            return new EventTimes(columns, format, zone, shiftGaps, overlap, IsoTimes::parse);
         }
         // "yyyy" is a year of an era, which strict parsing wants to know
         DateTimeFormatter formatter = new DateTimeFormatterBuilder()
@@ -88,12 +89,15 @@ public final class EventTimes {
                 .toFormatter(Locale.ENGLISH)
                 .withResolverStyle(ResolverStyle.STRICT);
         try {
-            String sample = formatter.format(ZonedDateTime.of(2024, 3, 1, 5, 0, 0, 0, ZoneOffset.UTC));
-            parse(formatter, sample);
+            ZonedDateTime midnight = ZonedDateTime.of(2024, 3, 1, 0, 0, 0, 0, ZoneOffset.UTC);
+            String sample = formatter.format(midnight.plusHours(5).plusMinutes(30));
+            if (parse(formatter, sample) instanceof LocalDate && !sample.equals(formatter.format(midnight))) {
+                throw new DateTimeException("write the hour as HH, or as hh with a for AM and PM");
+            }
         } catch (DateTimeException e) {
             throw new IllegalArgumentException("'" + format + "' does not give a date and time: " + e.getMessage(), e);
         }
-        return new EventTimes(columns, format, zone, shiftGaps, overlap, formatter);
+        return new EventTimes(columns, format, zone, shiftGaps, overlap, text -> parse(formatter, text));
     }
 
     List<String> columns() {
@@ -118,7 +122,7 @@ public final class EventTimes {
             if (format.equals(EPOCH_SECONDS)) {
                 return new EventTime(inRange(seconds(text)), null);
             }
-            TemporalAccessor found = parse(formatter, text);
+            TemporalAccessor found = parser.apply(text);
             if (found instanceof ZonedDateTime absolute) {
                 return new EventTime(inRange(absolute.toInstant().toEpochMilli()), null);
             }

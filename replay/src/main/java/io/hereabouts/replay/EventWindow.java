@@ -7,7 +7,6 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.TemporalAccessor;
 import java.util.List;
 
@@ -69,9 +68,7 @@ public record EventWindow(long from, long to) {
 
     private static TemporalAccessor parse(String time) {
         try {
-            return time.indexOf('T') < 0
-                    ? LocalDate.parse(time)
-                    : DateTimeFormatter.ISO_DATE_TIME.parseBest(time, ZonedDateTime::from, LocalDateTime::from);
+            return time.length() <= "2024-03-31".length() ? LocalDate.parse(time) : IsoTimes.parse(time);
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
                     "'" + time + "' is no time such as 2024-03-31T05:00, 2024-03-31T05:00+02:00 or 2024-03-31", e);

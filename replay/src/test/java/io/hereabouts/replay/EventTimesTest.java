@@ -33,6 +33,17 @@ class EventTimesTest {
         "iso, 2014-08-25T07:45:00, 2014-08-25T05:45:00Z",
         "iso, 2014-08-25T07:45:00Z, 2014-08-25T07:45:00Z",
         "iso, 2014-08-25T07:45:00.25+01:00, 2014-08-25T06:45:00.250Z",
+        "iso, 2024-05-23T10:40:21+0200, 2024-05-23T08:40:21Z",
+        "iso, 2024-05-23T10:40:21-0330, 2024-05-23T14:10:21Z",
+        "iso, 2024-05-23 10:40:21, 2024-05-23T08:40:21Z",
+        "iso, 2024-05-23 10:40:21.123456+00, 2024-05-23T10:40:21.123Z",
+        "iso, 2024-05-23 10:40:21 +0100, 2024-05-23T09:40:21Z",
+        "iso, 2024-05-23 10:40:21 UTC, 2024-05-23T10:40:21Z",
+        "iso, 2024-05-23t10:40z, 2024-05-23T10:40:00Z",
+        "iso, '2024-05-23T10:40:21,5Z', 2024-05-23T10:40:21.500Z",
+        "iso, 20240523T104021Z, 2024-05-23T10:40:21Z",
+        "iso, 20240523T1040+0100, 2024-05-23T09:40:00Z",
+        "iso, 2024-10-27T02:30+01:00[Europe/Berlin], 2024-10-27T01:30:00Z",
         "epoch-millis, 1700000000123, 2023-11-14T22:13:20.123Z",
         "epoch-seconds, 1700000000, 2023-11-14T22:13:20Z",
         "epoch-seconds, 1700000000.5, 2023-11-14T22:13:20.500Z",
@@ -53,6 +64,13 @@ class EventTimesTest {
         "dd.MM.yyyy H, ''",
         "dd.MM.yyyy H, 01.03.0000 1",
         "iso, 2014-08-25",
+        "iso, 2014-02-30 07:45",
+        "iso, 2014-08-2507:45",
+        "iso, 2014-08-25T 07:45",
+        "iso, 2014-08-25T07:45+2",
+        "iso, 2014-08-25T07:45+0200Z",
+        "iso, 2014-08-25T07:45+02:00 UTC",
+        "iso, 2014-08-25 07:45 CST",
         "epoch-millis, 1.5",
         "epoch-millis, 9223372036854775807",
         "epoch-seconds, 1e999999999",
@@ -137,6 +155,14 @@ class EventTimesTest {
     void shouldRefuseFormatsThatGiveNoDate(String format) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> EventTimes.of(List.of("x"), format, BERLIN, false, Overlap.ORDER));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"yyyy-MM-dd hh:mm", "yyyy-MM-dd mm:ss"})
+    void shouldRefuseFormatsThatWouldMakeEveryTimeMidnight(String format) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> EventTimes.of(List.of("x"), format, BERLIN, false, Overlap.ORDER))
+                .withMessageContaining("write the hour as HH");
     }
 
     private static EventTimes.EventTime time(String format, String text) throws BadLineException {

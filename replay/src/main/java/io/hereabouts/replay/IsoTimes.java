@@ -1,0 +1,48 @@
+package io.hereabouts.replay;
+
+import java.time.DateTimeException;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.TemporalAccessor;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads a date with a time of day as programs write ISO 8601: with or without hyphens and colons, with {@code T} or a
+ * space (RFC 3339 §5.6), with a decimal point or comma, and with an optional offset. No state.
+ */
+final class IsoTimes {
+
+    /** The offset gives the instant, so a zone in brackets behind it (RFC 9557) adds nothing. */
+    private static final Pattern TIME = Pattern.compile(
+            "(\\d{4})-?(\\d\\d)-?(\\d\\d)[T ](\\d\\d):?(\\d\\d)(?::?(\\d\\d)(?:[.,](\\d+))?)?"
+                    + "(?: ?(?<offset>Z|UTC|[+-][\\d:]{2,8})(?:\\[[^]]+])?)?",
+            Pattern.CASE_INSENSITIVE);
+
+    private IsoTimes() {}
+
+    /**
+     * A {@link ZonedDateTime} if the text has an offset, else a {@link LocalDateTime}.
+     *
+     * @throws DateTimeException if it is no such time
+     */
+    static TemporalAccessor parse(String text) {
+        Matcher time = TIME.matcher(text);
+        if (!time.matches()) {
+            throw new DateTimeException("not ISO 8601: " + text);
+        }
+        int nanos = time.group(7) == null ? 0 : Integer.parseInt(time.group(7) + "00000000", 0, 9, 10);
+        LocalDateTime local = LocalDateTime.of(
+                field(time, 1), field(time, 2), field(time, 3), field(time, 4), field(time, 5), field(time, 6), nanos);
+        String offset = time.group("offset");
+        if (offset == null) {
+            return local;
+        }
+        return local.atZone(Character.isLetter(offset.charAt(0)) ? ZoneOffset.UTC : ZoneOffset.of(offset));
+    }
+
+    private static int field(Matcher time, int group) {
+        return time.group(group) == null ? 0 : Integer.parseInt(time.group(group));
+    }
+}
