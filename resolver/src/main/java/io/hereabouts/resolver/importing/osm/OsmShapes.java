@@ -44,10 +44,17 @@ final class OsmShapes {
             String reason = "way has " + line.length + " nodes, expected at least two";
             return RawFeature.without(Kind.BAD, position, name, tags, reason);
         }
-        Geometry geometry = AreaRule.shape(nodes, tags) == Shape.AREA
-                ? factory.createPolygon(line)
-                : factory.createLineString(line);
-        return RawFeature.of(position, name, tags, geometry);
+        if (AreaRule.shape(nodes, tags) == Shape.LINE) {
+            return RawFeature.of(position, name, tags, factory.createLineString(line));
+        }
+        Geometry polygon = factory.createPolygon(line);
+        if (polygon.isValid()) {
+            // nearly all are, and to assemble one takes much longer
+            return RawFeature.of(position, name, tags, polygon);
+        }
+        Rings rings = new Rings(factory);
+        rings.add(line);
+        return area(rings, position, name, tags);
     }
 
     RawFeature relation(AreaRelation relation) {
@@ -68,16 +75,19 @@ final class OsmShapes {
             String reason = misses("relation", missing, relation.ways().length, "member ways or nodes of them");
             return RawFeature.without(Kind.INCOMPLETE, relation.position(), name, relation.tags(), reason);
         }
+        return area(rings, relation.position(), name, relation.tags());
+    }
+
+    private static RawFeature area(Rings rings, String position, String name, Map<String, String> tags) {
         try {
             Rings.Area area = rings.area();
             Coordinate at = area.crossing();
             RawFeature.Problem problem = at == null
                     ? null
                     : new RawFeature.Problem(Kind.REPAIRED, "Self-intersection at " + at.x + " " + at.y);
-            return new RawFeature(relation.position(), name, relation.tags(), area.polygons(), problem);
+            return new RawFeature(position, name, tags, area.polygons(), problem);
         } catch (IllegalArgumentException e) {
-            return RawFeature.without(
-                    Kind.BAD, relation.position(), name, relation.tags(), String.valueOf(e.getMessage()));
+            return RawFeature.without(Kind.BAD, position, name, tags, String.valueOf(e.getMessage()));
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.CoordinateXY;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryFactory;
 import org.locationtech.jts.geom.LineSegment;
@@ -67,19 +68,41 @@ final class Rings {
      */
     record Area(Geometry polygons, @Nullable Coordinate crossing) {}
 
-    /** @throws IllegalArgumentException if the lines do not close to rings; the message names a place */
+    /** @throws IllegalArgumentException if the lines do not close to rings, or enclose nothing */
     Area area() {
         if (!openEnds.isEmpty()) {
             Coordinate at = openEnds.iterator().next();
             throw new IllegalArgumentException(
                     "rings are not closed: " + openEnds.size() + " open ends, one at " + at.x + " " + at.y);
         }
-        Geometry sides = sides();
+        if (segments.isEmpty()) {
+            throw new IllegalArgumentException("rings enclose nothing: they have no side, or each side twice");
+        }
+        Geometry sides = unrolled().sides();
         if (sides.isSimple()) {
             return new Area(polygons(sides), null);
         }
         // of sides that meet anywhere but at their ends the polygonizer leaves out rings, or never returns
         return new Area(polygons(noded(sides)), crossing(sides));
+    }
+
+    /** Rings over the antimeridian with their western longitudes going on beyond 180°, so that no side jumps. */
+    private Rings unrolled() {
+        if (!jumps()) {
+            return this;
+        }
+        Rings unrolled = new Rings(factory);
+        segments.forEach(side -> unrolled.add(new Coordinate[] {eastern(side.p0), eastern(side.p1)}));
+        // otherwise they go round the world
+        return unrolled.jumps() || unrolled.segments.isEmpty() ? this : unrolled;
+    }
+
+    private boolean jumps() {
+        return segments.stream().anyMatch(side -> Math.abs(side.p0.x - side.p1.x) > 180);
+    }
+
+    private static Coordinate eastern(Coordinate position) {
+        return position.x < 0 ? new CoordinateXY(position.x + 360, position.y) : position;
     }
 
     private Geometry sides() {

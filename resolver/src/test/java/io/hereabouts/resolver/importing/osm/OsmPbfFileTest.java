@@ -160,6 +160,55 @@ final class OsmPbfFileTest {
         assertThat(forest.geometry().getGeometryType()).isEqualTo(geometry(wkt).getGeometryType());
     }
 
+    /** Expected are the areas of {@code osmium export}. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                // two squares that share a corner, gone round in the same and in opposite directions
+                "1,2,3,51,52,53,3,4,1 | MULTIPOLYGON (((0 0, 10 0, 10 10, 0 10, 0 0)), ((10 10, 20 10, 20 20, 10 20, 10 10)))",
+                "1,2,3,53,52,51,3,4,1 | MULTIPOLYGON (((0 0, 10 0, 10 10, 0 10, 0 0)), ((10 10, 20 10, 20 20, 10 20, 10 10)))",
+                // a hole that touches the shell, and one that is reached and left along the same side
+                "1,2,3,4,1,13,12,1 | POLYGON ((0 0, 10 0, 10 10, 0 10, 0 0), (0 0, 4 2, 4 4, 0 0))",
+                "1,2,3,4,1,11,14,13,12,11,1 | POLYGON ((0 0, 10 0, 10 10, 0 10, 0 0), (2 2, 4 2, 4 4, 2 4, 2 2))",
+                // a spike
+                "1,2,3,52,3,4,1 | POLYGON ((0 0, 10 0, 10 10, 0 10, 0 0))",
+            })
+    void shouldAssembleAWayThatTouchesItself(String nodes, String wkt) throws Exception {
+        try (TestPbf pbf = TestPbf.create(file)) {
+            pbf.denseNodes(SQUARES)
+                    .denseNodes("51 20 10", "52 20 20", "53 10 20")
+                    .ways("1 " + nodes + " landuse=grass", "2 " + nodes)
+                    .relations("100 outer:2 type=multipolygon landuse=grass");
+        }
+        ReadFile read = read();
+        assertThat(read.problems()).isEmpty();
+        assertThat(read.entity("relation/100").geometry())
+                .isEqualTo(geometry(wkt).norm());
+        assertThat(read.entity("way/1").geometry()).isEqualTo(geometry(wkt).norm());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // a rectangle; one whose sides would cross if they went the long way; two that share a corner; a hole
+        "'1,2,3,4,1', 4",
+        "'1,2,3,4,5,1', 3.5",
+        "'1,2,3,6,7,8,3,4,1', 5",
+        "'1,2,3,4,1,9,10,1', 3.75"
+    })
+    void shouldAssembleAreasOverTheAntimeridian(String nodes, double area) throws Exception {
+        try (TestPbf pbf = TestPbf.create(file)) {
+            pbf.denseNodes("1 179 0", "2 -179 0", "3 -179 2", "4 179 2", "5 179.5 1")
+                    .denseNodes("6 -178 2", "7 -178 3", "8 -179 3", "9 -179.5 0.5", "10 179.5 0.5")
+                    .ways("1 " + nodes + " landuse=grass", "2 " + nodes)
+                    .relations("100 outer:2 type=multipolygon landuse=grass");
+        }
+        ReadFile read = read();
+        assertThat(read.problems()).isEmpty();
+        assertThat(read.entity("way/1").geometry().getArea()).isCloseTo(area, within(1e-9));
+        assertThat(read.entity("relation/100").geometry().getArea()).isCloseTo(area, within(1e-9));
+    }
+
     @ParameterizedTest
     @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
     @CsvSource({
@@ -196,6 +245,7 @@ final class OsmPbfFileTest {
     void shouldReportWhatIsIncompleteOrWrongAndReadTheRest() throws Exception {
         try (TestPbf pbf = town()) {
             pbf.ways("20 1,99,98,97,96 highway=service", "21 1 highway=service", "22 1,3,2,4,1 landuse=grass")
+                    .ways("23 1,2,3,2,1 landuse=grass")
                     .relations(
                             "100 outer:1,outer:2 type=boundary boundary=administrative admin_level=9",
                             "101 outer:1,outer:777 type=multipolygon landuse=forest",
@@ -209,11 +259,12 @@ final class OsmPbfFileTest {
         assertThat(read.ids()).containsExactly("relation/100");
         assertThat(read.entity("relation/100").categories()).containsExactly(Category.of("boundary/administrative/9"));
         assertThat(read.problems())
-                .hasSize(7)
+                .hasSize(8)
                 .startsWith(
                         "way/20: way misses 4 of 5 nodes: node/99, node/98, node/97, …",
                         "way/21: way has 1 nodes, expected at least two",
                         "way/22: Self-intersection at 5.0 5.0",
+                        "way/23: rings enclose nothing: they have no side, or each side twice",
                         "relation/101: relation misses 1 of 2 member ways or nodes of them: way/777",
                         "relation/102: relation misses 1 of 2 member ways or nodes of them: way/10",
                         "relation/103: rings are not closed: 2 open ends, one at 0.0 0.0")
