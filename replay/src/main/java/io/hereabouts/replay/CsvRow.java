@@ -21,6 +21,9 @@ record CsvRow(Map<String, Integer> indexes, List<String> values, boolean decimal
     /** The exponent fits a {@link BigDecimal}. */
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d{1,8})?");
 
+    /** Beside a decimal comma, {@code 1.234} may be a thousand times what it is in JSON. */
+    private static final Pattern THOUSANDS = Pattern.compile("-?[1-9]\\d{0,2}\\.\\d{3}");
+
     /** Beyond this many characters it is text: reading a number takes time with the square of its length. */
     private static final int MAX_NUMBER = 1_000;
 
@@ -41,7 +44,10 @@ record CsvRow(Map<String, Integer> indexes, List<String> values, boolean decimal
         if (bare.isEmpty()) {
             return NullNode.getInstance();
         }
-        return bare.length() <= MAX_NUMBER && NUMBER.matcher(number).matches()
+        boolean ambiguous = decimalComma && THOUSANDS.matcher(bare).matches();
+        return !ambiguous
+                        && bare.length() <= MAX_NUMBER
+                        && NUMBER.matcher(number).matches()
                 ? DecimalNode.valueOf(new BigDecimal(number))
                 : TextNode.valueOf(value);
     }

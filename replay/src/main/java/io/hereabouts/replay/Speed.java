@@ -1,5 +1,7 @@
 package io.hereabouts.replay;
 
+import io.hereabouts.model.text.Decimals;
+
 /**
  * How fast event time passes: as fast as it goes, or so many times as fast as it did. Immutable.
  *
@@ -26,7 +28,7 @@ public record Speed(double factor) {
             return MAX;
         }
         try {
-            double factor = Double.parseDouble(text);
+            double factor = Decimals.parse(text);
             if (factor > 0 && Double.isFinite(factor)) {
                 return new Speed(factor);
             }

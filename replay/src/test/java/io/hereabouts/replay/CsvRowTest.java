@@ -22,6 +22,8 @@ class CsvRowTest {
                 "'48,5'|\"48,5\"",
                 "007|\"007\"",
                 "+1|\"+1\"",
+                "13d|\"13d\"",
+                "0x1p3|\"0x1p3\"",
                 "NaN|\"NaN\"",
                 "1e999999999999|\"1e999999999999\"",
                 "' x '|\" x \"",
@@ -35,7 +37,7 @@ class CsvRowTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"'48,5'|48.5", "48.5|48.5", "'1,2,3'|\"1,2,3\"", "'-0,5'|-0.5"})
+            value = {"'48,5'|48.5", "48.5|48.5", "'1,2,3'|\"1,2,3\"", "'-0,5'|-0.5", "0.125|0.125", "1.234|\"1.234\""})
     void shouldReadDecimalCommas(String value, String json) {
         assertThat(json(value, true)).isEqualTo(json);
     }

@@ -63,7 +63,7 @@ class PacerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "0", "-1", "NaN", "Infinity", "fast", "1x"})
+    @ValueSource(strings = {"", "0", "-1", "NaN", "Infinity", "fast", "1x", "1d", "0x1p3"})
     void shouldRefuseOtherSpeeds(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Speed.parse(text))

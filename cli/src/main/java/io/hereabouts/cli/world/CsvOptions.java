@@ -27,6 +27,9 @@ final class CsvOptions {
     @Option(names = "--decimal-comma", description = "CSV: numbers are written 13,4")
     private boolean decimalComma;
 
+    @Option(names = "--multiline", description = "CSV: a quoted value may span lines")
+    private boolean multiline;
+
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
@@ -42,7 +45,9 @@ final class CsvOptions {
     @Nullable
     CsvLayout layout() {
         CsvLayout.Place place = place();
-        return place == null ? null : new CsvLayout(place, separator, decimalComma, Charset.forName(encoding));
+        return place == null
+                ? null
+                : new CsvLayout(place, separator, decimalComma, Charset.forName(encoding), multiline);
     }
 
     private CsvLayout.@Nullable Place place() {

@@ -1,4 +1,4 @@
-/** Text with variables, as mappings and security files have it. */
+/** Text as files and options have it: templates with variables, and decimal numbers. */
 @NullMarked
 package io.hereabouts.model.text;
 

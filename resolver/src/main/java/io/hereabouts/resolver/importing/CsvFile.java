@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.importing;
 
+import io.hereabouts.model.text.Decimals;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
@@ -32,6 +34,7 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
 
     private static final GeometryFactory FACTORY = new GeometryFactory();
     private static final char BYTE_ORDER_MARK = '\uFEFF';
+    private static final Pattern LINE_BREAK = Pattern.compile("\\r\\n?|\\n");
 
     @Override
     public String name() {
@@ -97,10 +100,20 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
         }
 
         void checkHeader() {
+            List<String> names = parser.getHeaderNames();
+            long first = firstLine(names);
+            if (isRefused(first)) {
+                throw new IllegalArgumentException(spansLines(first));
+            }
+            for (String name : names) {
+                if (names.indexOf(name) != names.lastIndexOf(name)) {
+                    throw new IllegalArgumentException("two columns are named '" + name + "'");
+                }
+            }
             for (String column : csv.layout.place().columns()) {
                 if (!parser.getHeaderMap().containsKey(column)) {
                     throw new IllegalArgumentException(
-                            "no column '" + column + "', there are: " + String.join(", ", parser.getHeaderNames()));
+                            "no column '" + column + "', there are: " + String.join(", ", names));
                 }
             }
         }
@@ -109,13 +122,39 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
         public @Nullable RawFeature next() throws IOException {
             long line = parser.getCurrentLineNumber() + 1;
             try {
-                return rows.hasNext() ? feature("line " + line, rows.next()) : null;
+                return rows.hasNext() ? feature(rows.next()) : null;
             } catch (UncheckedIOException e) {
                 throw csv.explained(new IOException(e.getMessage(), e.getCause()), line);
             }
         }
 
-        private RawFeature feature(String position, CSVRecord row) {
+        /** Of the values that were read last: the parser is at their last line. */
+        private long firstLine(List<String> values) {
+            long line = parser.getCurrentLineNumber();
+            for (String value : values) {
+                if (value.indexOf('\n') >= 0 || value.indexOf('\r') >= 0) {
+                    line -= LINE_BREAK.matcher(value).results().count();
+                }
+            }
+            return line;
+        }
+
+        private boolean isRefused(long firstLine) {
+            return firstLine < parser.getCurrentLineNumber() && !csv.layout.multiline();
+        }
+
+        private String spansLines(long first) {
+            return "a quoted value spans lines " + first + " to " + parser.getCurrentLineNumber()
+                    + "; close its quote, or allow that with --multiline";
+        }
+
+        private RawFeature feature(CSVRecord row) {
+            long first = firstLine(row.toList());
+            String position = "line " + first;
+            if (isRefused(first)) {
+                // without an id: the value may hide other rows, whose entities are not missing
+                return RawFeature.bad(position, null, Map.of(), spansLines(first));
+            }
             if (!row.isConsistent()) {
                 // without columns: what is in the place of the id may be something else
                 return RawFeature.bad(
@@ -145,7 +184,7 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
         private double degrees(String column, CSVRecord row) {
             String text = row.get(column).strip();
             try {
-                return Double.parseDouble(csv.layout.decimalComma() ? text.replace(',', '.') : text);
+                return Decimals.parse(csv.layout.decimalComma() ? text.replace(',', '.') : text);
             } catch (NumberFormatException e) {
                 throw new IllegalArgumentException("column '" + column + "' is not a number: '" + text + "'", e);
             }

@@ -11,8 +11,9 @@ import java.util.List;
  * @param separator between columns
  * @param decimalComma true if numbers are written {@code 13,4}; in WKT they never are
  * @param encoding of the file; a byte order mark is skipped
+ * @param multiline true if a quoted value may span lines; two stray quotes then make one row of all between them
  */
-public record CsvLayout(Place place, char separator, boolean decimalComma, Charset encoding) {
+public record CsvLayout(Place place, char separator, boolean decimalComma, Charset encoding, boolean multiline) {
 
     /** Which columns hold the geometry. */
     public sealed interface Place {
@@ -44,21 +45,26 @@ public record CsvLayout(Place place, char separator, boolean decimalComma, Chars
 
     /** Comma, decimal point, UTF-8. */
     public static CsvLayout of(Place place) {
-        return new CsvLayout(place, ',', false, StandardCharsets.UTF_8);
+        return new CsvLayout(place, ',', false, StandardCharsets.UTF_8, false);
     }
 
     /** The same layout with another separator. */
     public CsvLayout separatedBy(char other) {
-        return new CsvLayout(place, other, decimalComma, encoding);
+        return new CsvLayout(place, other, decimalComma, encoding, multiline);
     }
 
     /** The same layout with numbers written {@code 13,4}. */
     public CsvLayout withDecimalComma() {
-        return new CsvLayout(place, separator, true, encoding);
+        return new CsvLayout(place, separator, true, encoding, multiline);
     }
 
     /** The same layout in another encoding. */
     public CsvLayout encodedIn(Charset other) {
-        return new CsvLayout(place, separator, decimalComma, other);
+        return new CsvLayout(place, separator, decimalComma, other, multiline);
+    }
+
+    /** The same layout with quoted values that may span lines. */
+    public CsvLayout withMultiline() {
+        return new CsvLayout(place, separator, decimalComma, encoding, true);
     }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WorldFilesTest {
 
@@ -172,6 +173,7 @@ final class WorldFilesTest {
         CsvLayout layout = CsvLayout.of("länge", "breite")
                 .separatedBy(';')
                 .withDecimalComma()
+                .withMultiline()
                 .encodedIn(StandardCharsets.ISO_8859_1);
         List<Feature> features = read(new CsvFile(file, layout, rules));
         assertThat(entities(features)).extracting(e -> e.id().value()).containsExactly("d1", "d2", "d6");
@@ -194,13 +196,56 @@ final class WorldFilesTest {
     }
 
     @Test
-    void shouldSkipByteOrderMark() throws Exception {
-        Path file = directory.resolve("bom.csv");
-        Files.writeString(file, "\uFEFFlon,lat,id\n1,2,a\n");
+    void shouldRefuseAValueThatSpansLines() throws Exception {
+        List<Feature> features = csv(
+                """
+                id,name,lon,lat
+                a,Gate,13.40,52.5
+
+                b,"Open,13.41,52.5
+                c,Dock,13.42,52.5
+                d,Pipe 5",13.43,52.5
+                e,Hall,13.44,52.5
+                f,"Yard\r
+                ",13.45,52.5""");
+        assertThat(entities(features)).extracting(e -> e.id().value()).containsExactly("a", "e");
+        // without an id, so that --delete-missing does not take c and d for missing
+        assertThat(bad(features))
+                .containsExactly(
+                        "line 4 null a quoted value spans lines 4 to 6; close its quote, or allow that with --multiline",
+                        "line 8 null a quoted value spans lines 8 to 9; close its quote, or allow that with --multiline");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "id,lon,lat,\"name/a,1,2,5\"/b,1,2,x | header: a quoted value spans lines 1 to 2",
+                "id,lon,lat,lon/a,1,2 | header: two columns are named 'lon'"
+            })
+    void shouldRefuseAHeaderThatHidesRowsOrColumns(String lines, String problem) {
+        assertThatThrownBy(() -> csv(lines.replace('/', '\n')))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(problem);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"13d", "13f", "0x1p3", "NaN", "Infinity"})
+    void shouldRefuseNumbersThatOnlyJavaReads(String lon) throws Exception {
+        assertThat(bad(csv("id,lon,lat\na," + lon + ",52")))
+                .containsExactly("line 2 a column 'lon' is not a number: '" + lon + "'");
+    }
+
+    private List<Feature> csv(String text) throws IOException {
         ImportRules rules = new ImportRules(
                 IdRule.ofProperty("id"), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
-        assertThat(entities(read(new CsvFile(file, CsvLayout.of("lon", "lat"), rules))))
-                .hasSize(1);
+        return read(
+                new CsvFile(Files.writeString(directory.resolve("k.csv"), text), CsvLayout.of("lon", "lat"), rules));
+    }
+
+    @Test
+    void shouldSkipByteOrderMark() throws Exception {
+        assertThat(entities(csv("\uFEFFlon,lat,id\n1,2,a\n"))).hasSize(1);
     }
 
     @Test
@@ -210,14 +255,15 @@ final class WorldFilesTest {
                 {"files": [
                   {"file": "a.geojson.gz", "category": {"osm": true}},
                   {"file": "b.csv", "csv": {"lon": "x", "lat": "y", "separator": ";", "decimalComma": true,
-                   "encoding": "iso-8859-1"}, "id": {"property": "n", "prefix": "p/"}, "duplicateIds": "first", "repair": true,
+                   "encoding": "iso-8859-1", "multiline": true},
+                   "id": {"property": "n", "prefix": "p/"}, "duplicateIds": "first", "repair": true,
                    "category": {"property": "c", "under": "u"}}]}
                 """,
                 directory);
         assertThat(((GeoJsonFile) files.get(0)).file()).isEqualTo(directory.resolve("a.geojson.gz"));
         CsvFile csv = (CsvFile) files.get(1);
         assertThat(csv.layout())
-                .isEqualTo(new CsvLayout(new CsvLayout.LonLat("x", "y"), ';', true, StandardCharsets.ISO_8859_1));
+                .isEqualTo(new CsvLayout(new CsvLayout.LonLat("x", "y"), ';', true, StandardCharsets.ISO_8859_1, true));
         assertThat(csv.rules().ids()).isEqualTo(new IdRule("n", "p/"));
         assertThat(csv.rules().duplicateIds()).isEqualTo(DuplicateIds.FIRST_WINS);
         assertThat(csv.rules().repair()).isTrue();

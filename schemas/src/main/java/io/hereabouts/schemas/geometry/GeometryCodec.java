@@ -2,6 +2,7 @@ package io.hereabouts.schemas.geometry;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.model.text.Decimals;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.Arrays;
@@ -36,6 +37,9 @@ public final class GeometryCodec {
     private static final GeometryFactory FACTORY = new GeometryFactory();
     private static final Pattern SRID = Pattern.compile("^\\s*SRID\\s*=\\s*(\\d+)\\s*;", Pattern.CASE_INSENSITIVE);
 
+    /** A word that begins like a number. JTS would read it as Java does, also {@code 13d} and {@code 0x1p3}. */
+    private static final Pattern NUMBER = Pattern.compile("[\\d+.-][\\w+.-]*+");
+
     /** Makes the writer keep all digits; by default it rounds to 16 decimals, which near 0° is another place. */
     private static final PrecisionModel EVERY_DIGIT = new PrecisionModel() {
         private static final long serialVersionUID = 1L;
@@ -63,6 +67,11 @@ public final class GeometryCodec {
             }
         }
         try {
+            for (Matcher number = NUMBER.matcher(wkt); number.find(); ) {
+                if (!Decimals.isDecimal(number.group())) {
+                    throw new ParseException("'" + number.group() + "' is not a number");
+                }
+            }
             StringReader text = new StringReader(wkt);
             Geometry geometry = new WKTReader().read(text);
             for (int c = text.read(); c >= 0; c = text.read()) {

@@ -45,6 +45,14 @@ class GeometryCodecTest {
                 .withMessageStartingWith("not WKT: ");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"13d", "-13.5F", "0x1p3", "1e1d"})
+    void shouldRefuseNumbersThatOnlyJavaReads(String number) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> GeometryCodec.readWkt("LINESTRING(+1. -.5E+1," + number + " 52)"))
+                .withMessage("not WKT: '" + number + "' is not a number");
+    }
+
     @Test
     void shouldRefuseGeoJsonThatIsNestedTooDeep() {
         String json = "{\"type\":\"GeometryCollection\",\"geometries\":[".repeat(33) + "]}".repeat(33);

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *                                                           absent: {"osm": true}, if the file is PBF
  *   {"file": "detectors.csv",
  *    "csv": {"lon": "x", "lat": "y", "separator": ";",       present: the file is CSV; a "wkt" column instead of lon and lat
- *            "decimalComma": true, "encoding": "ISO-8859-1"},
+ *            "decimalComma": true, "encoding": "ISO-8859-1", "multiline": true},
  *    "duplicateIds": "first",                                 or last (the default), or refuse
  *    "repair": true,                                         repairs invalid geometries
  *    "category": {"constant": "detector"}}]}
@@ -172,14 +172,15 @@ public final class WorldManifest {
             @Nullable String wkt,
             @Nullable String separator,
             boolean decimalComma,
-            @Nullable String encoding) {
+            @Nullable String encoding,
+            boolean multiline) {
 
         CsvLayout toLayout() {
             if (separator != null && separator.length() != 1) {
                 throw new IllegalArgumentException("csv.separator: expected one character, found '" + separator + "'");
             }
             return new CsvLayout(
-                    place(), separator == null ? ',' : separator.charAt(0), decimalComma, charset(encoding));
+                    place(), separator == null ? ',' : separator.charAt(0), decimalComma, charset(encoding), multiline);
         }
 
         private CsvLayout.Place place() {
