@@ -126,7 +126,7 @@ public final class Component implements AutoCloseable {
     private void resolver(Wiring wiring) throws Exception {
         WorldSource world = started.add(world(wiring));
         health.watch(WorldSource.NAME, world);
-        Resolver resolver = started.add(Resolver.launch(wiring.resolver(), world.world(), endpoint.metrics()));
+        Resolver resolver = started.add(world.launchResolver(wiring.resolver(), endpoint.metrics()));
         health.watch(kind.toString(), resolver);
         if (!resolver.awaitReady(startTimeout())) {
             throw new IllegalStateException(resolver.dead()

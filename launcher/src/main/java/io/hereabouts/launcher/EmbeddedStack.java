@@ -49,8 +49,7 @@ public final class EmbeddedStack implements AutoCloseable {
             WorldSource world =
                     started.add(step("world model", () -> WorldSource.open(settings, wiring, metrics, START_TIMEOUT)));
             health.watch(WorldSource.NAME, world);
-            Resolver resolver =
-                    started.add(step("resolver", () -> Resolver.launch(wiring.resolver(), world.world(), metrics)));
+            Resolver resolver = started.add(step("resolver", () -> world.launchResolver(wiring.resolver(), metrics)));
             health.watch("resolver", resolver);
             Routers router = started.add(step("router", () -> Routers.launch(wiring.router(), metrics)));
             health.watch("router", router);

@@ -1,5 +1,7 @@
 package io.hereabouts.launcher;
 
+import io.hereabouts.resolver.Resolver;
+import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.resolver.world.feed.EntitiesFeed;
@@ -63,6 +65,11 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
 
     public WorldModel world() {
         return world;
+    }
+
+    /** Starts a resolver on this world; it has to be closed first. */
+    Resolver launchResolver(ResolverConfig config, MeterRegistry metrics) throws InterruptedException {
+        return Resolver.launch(config, world, feed, metrics);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.hereabouts.resolver;
 
 import io.hereabouts.resolver.filters.FilterMetrics;
 import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.feed.EntitiesFeed;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.PerGeneration;
 import io.hereabouts.schemas.kafka.TopicAdmin;
@@ -37,12 +38,24 @@ public final class Resolver implements AutoCloseable, HealthCheck {
      */
     public static Resolver launch(ResolverConfig config, WorldModel world, MeterRegistry meters)
             throws InterruptedException {
+        return launch(config, world, Optional.empty(), meters);
+    }
+
+    /**
+     * As above.
+     *
+     * @param feed of the world, if it has one; a request for a neighborhood waits until the feed has applied what was
+     *     written before it
+     */
+    public static Resolver launch(
+            ResolverConfig config, WorldModel world, Optional<EntitiesFeed> feed, MeterRegistry meters)
+            throws InterruptedException {
         FilterMetrics metrics = new FilterMetrics(meters);
         return new Resolver(PerGeneration.start(
                 "hereabouts-resolver", config.kafka(), config.topics(), new PerGeneration.Parts<>() {
                     @Override
                     public ResolverLoop start(Generation generation, boolean isCurrent) throws InterruptedException {
-                        return Resolver.start(config.at(generation), world, meters, metrics);
+                        return Resolver.start(config.at(generation), world, feed, meters, metrics);
                     }
 
                     @Override
@@ -53,7 +66,11 @@ public final class Resolver implements AutoCloseable, HealthCheck {
     }
 
     private static ResolverLoop start(
-            ResolverConfig config, WorldModel world, MeterRegistry meters, FilterMetrics metrics)
+            ResolverConfig config,
+            WorldModel world,
+            Optional<EntitiesFeed> feed,
+            MeterRegistry meters,
+            FilterMetrics metrics)
             throws InterruptedException {
         TopicCatalogue topics = config.topics();
         int interestPartitions = 0;
@@ -78,7 +95,7 @@ public final class Resolver implements AutoCloseable, HealthCheck {
             throw new IllegalStateException(String.join("; ", problems)
                     + "; see 'hereabouts topics check', create with 'hereabouts topics init'");
         }
-        ResolverLoop loop = new ResolverLoop(config, world, meters, metrics, interestPartitions);
+        ResolverLoop loop = new ResolverLoop(config, world, feed, meters, metrics, interestPartitions);
         loop.start();
         return loop;
     }

@@ -3,11 +3,13 @@ package io.hereabouts.resolver;
 import io.hereabouts.resolver.expiry.EdgeExpiry;
 import io.hereabouts.resolver.filters.FilterMetrics;
 import io.hereabouts.resolver.filters.FilterWriter;
+import io.hereabouts.resolver.filters.InterestProcessor;
 import io.hereabouts.resolver.filters.ResolutionExecutor;
 import io.hereabouts.resolver.filters.StateRestorer;
 import io.hereabouts.resolver.filters.StateRestorer.Restored;
 import io.hereabouts.resolver.ownership.PartitionAssignment;
 import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.feed.EntitiesFeed;
 import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.PerGeneration;
 import io.hereabouts.schemas.kafka.TopicFollower;
@@ -20,10 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.RangeAssignor;
@@ -46,9 +50,14 @@ final class ResolverLoop implements PerGeneration.Part {
 
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
+    /** How long requests wait for the world to catch up; after that they are answered from the world as it is. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
+
     private static final long COMMIT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ResolverConfig config;
+
+    private final Optional<EntitiesFeed> feed;
     private final MeterRegistry meters;
     private final int interestPartitions;
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -94,10 +103,13 @@ final class ResolverLoop implements PerGeneration.Part {
     ResolverLoop(
             ResolverConfig config,
             WorldModel world,
+            Optional<EntitiesFeed> feed,
             MeterRegistry meters,
             FilterMetrics metrics,
             int interestPartitions) {
         this.config = config;
+
+        this.feed = feed;
         this.meters = meters;
         this.interestPartitions = interestPartitions;
         this.writer = new FilterWriter(config.kafka(), config.topics(), metrics);
@@ -179,6 +191,8 @@ final class ResolverLoop implements PerGeneration.Part {
         while (!closing) {
             try {
                 step();
+            } catch (InterruptedException e) {
+                closing = true;
             } catch (WakeupException e) {
                 LOG.debug("Woken up");
             } catch (KafkaException e) {
@@ -196,8 +210,8 @@ final class ResolverLoop implements PerGeneration.Part {
         }
     }
 
-    private void step() {
-        Iterable<ConsumerRecord<byte[], byte[]>> records = consumer.poll(POLL);
+    private void step() throws InterruptedException {
+        ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
         Restored current = owned;
         if (current != null && current.epoch().hasFailed()) {
             endEpoch();
@@ -210,12 +224,29 @@ final class ResolverLoop implements PerGeneration.Part {
         if (current == null) {
             return;
         }
+        if (feed.isPresent()
+                && StreamSupport.stream(records.spliterator(), false).anyMatch(InterestProcessor::needsWorld)) {
+            catchUp(feed.get(), current);
+        }
         for (ConsumerRecord<byte[], byte[]> record : records) {
             current.processor().process(record);
         }
         current.processor().tick();
         applyBackpressure(current);
         commit(current);
+    }
+
+    /** Waits until what was imported before the requests is in the world, and has made stale what it affects. */
+    private void catchUp(EntitiesFeed entities, Restored current) throws InterruptedException {
+        long deadline = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
+        long end = entities.committedEnd();
+        while (!closing && current.epoch().isOpen() && deadline - System.nanoTime() > 0) {
+            if (entities.awaitApplied(end, POLL) && current.processor().awaitApplied(entities.worldVersion(), POLL)) {
+                return;
+            }
+            // renews the lease
+            commit(current);
+        }
     }
 
     private void restore() {

@@ -13,6 +13,7 @@ import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.schemas.kafka.Generation;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -60,8 +61,8 @@ class StateRestoreIT extends ResolverFixture {
     void shouldNotFillFiltersThatHaveOtherPartitions() throws Exception {
         ResolverConfig other = ResolverConfig.withDefaults(kafka, topics.at(Generation.first(PARTITIONS - 1)));
         edge.join(ZONE, "air/#");
-        ResolverLoop loop =
-                new ResolverLoop(other, world, meters, new FilterMetrics(meters), TestEdge.INTEREST_PARTITIONS);
+        ResolverLoop loop = new ResolverLoop(
+                other, world, Optional.empty(), meters, new FilterMetrics(meters), TestEdge.INTEREST_PARTITIONS);
         loop.start();
 
         assertThat(loop.awaitReady(Duration.ofSeconds(3))).isFalse();

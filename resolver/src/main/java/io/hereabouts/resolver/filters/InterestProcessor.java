@@ -15,6 +15,7 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
@@ -87,13 +88,34 @@ public final class InterestProcessor implements FilterListener {
     }
 
     /** The world has a new version, later than {@link #appliedVersion}. */
-    void changed(WorldChange change) {
+    synchronized void changed(WorldChange change) {
         decide(() -> {
             long begin = System.nanoTime();
             ChangeImpact impact = registry.changed(change, now());
             metrics.change(impact, Duration.ofNanos(System.nanoTime() - begin));
             return impact.decision();
         });
+        notifyAll();
+    }
+
+    /** Waits until the changes of the world up to this version have been applied; false if it takes longer. */
+    public synchronized boolean awaitApplied(long worldVersion, Duration atMost) throws InterruptedException {
+        long deadline = System.nanoTime() + atMost.toNanos();
+        while (registry.appliedVersion() < worldVersion && deadline - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+        return registry.appliedVersion() >= worldVersion;
+    }
+
+    /** Whether a record of {@code interests} may ask for a neighborhood, so that its answer depends on the world. */
+    public static boolean needsWorld(ConsumerRecord<byte[], byte[]> record) {
+        try {
+            return record.key() != null
+                    && record.value() != null
+                    && !Keys.parseInterest(record.key()).neighborhood().isEverywhere();
+        } catch (UndecodableException e) {
+            return false;
+        }
     }
 
     /** Processes the next record of {@code interests}. */

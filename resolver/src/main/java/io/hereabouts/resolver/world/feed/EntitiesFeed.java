@@ -59,6 +59,9 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
 
     private final CountDownLatch loadedOrStopped = new CountDownLatch(1);
     private volatile boolean stopped;
+    /** The sum of the offsets up to which the world has all change sets. Guarded by {@code this}. */
+    private long applied;
+
     private long skipped;
     private ChangeSetAssembler assembler = new ChangeSetAssembler();
     private @Nullable Barrier barrier;
@@ -108,6 +111,46 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         return loadedOrStopped.await(atMost.toMillis(), TimeUnit.MILLISECONDS) && !stopped;
     }
 
+    /**
+     * A position behind every change set that is committed by now, for {@link #awaitApplied}. Asks Kafka. Thread-safe.
+     *
+     * @throws KafkaException if Kafka does not answer
+     */
+    public long committedEnd() {
+        return stopped ? 0 : version(committedEnds());
+    }
+
+    /** Waits until the world has every change set before a position; false if it takes longer. Thread-safe. */
+    public synchronized boolean awaitApplied(long position, Duration atMost) throws InterruptedException {
+        long deadline = System.nanoTime() + atMost.toNanos();
+        while (applied < position && deadline - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+        return applied >= position;
+    }
+
+    /** The version of the world that it feeds. */
+    public long worldVersion() {
+        return world.version();
+    }
+
+    private Map<TopicPartition, Long> committedEnds() {
+        synchronized (committed) {
+            return committed.endOffsets();
+        }
+    }
+
+    /** A version is above the offsets of all earlier change sets, so it says how far a busy feed has come. */
+    private void reportProgress() {
+        long offsets = assembler.last() == 0
+                ? partitions.stream().mapToLong(reader.consumer()::position).sum()
+                : world.version();
+        synchronized (this) {
+            applied = Math.max(applied, offsets);
+            notifyAll();
+        }
+    }
+
     @Override
     public Optional<String> dead() {
         return follower.dead();
@@ -127,6 +170,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
             } else {
                 follow();
             }
+            reportProgress();
         }
 
         @Override
@@ -140,7 +184,9 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         public void onStop(@Nullable Throwable cause) {
             stopped = true;
             loadedOrStopped.countDown();
-            committed.close();
+            synchronized (committed) {
+                committed.close();
+            }
             written.close();
         }
     }
@@ -181,7 +227,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         }
         Barrier reached = barrier;
         if (reached == null) {
-            reached = new Barrier(assembler.last(), committed.endOffsets());
+            reached = new Barrier(assembler.last(), committedEnds());
             barrier = reached;
         }
         if (!reader.hasReached(reached.ends())) {

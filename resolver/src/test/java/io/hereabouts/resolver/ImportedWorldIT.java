@@ -1,0 +1,57 @@
+package io.hereabouts.resolver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.feed.EntitiesFeed;
+import io.hereabouts.resolver.world.feed.WorldWriter;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.schemas.kafka.TopicAdmin;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A request is answered from a world that has all that was imported before it. */
+class ImportedWorldIT extends ResolverFixture {
+
+    private static final NeighborhoodDescriptor ZONE_55 = TestCity.sensorsIn("zone/55");
+
+    @Override
+    InMemoryWorld newCity() {
+        return new InMemoryWorld(ResolutionLimits.DEFAULT);
+    }
+
+    @Test
+    void shouldKnowWhatWasWrittenBeforeTheRequest() throws Exception {
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(topics.fixed().stream()
+                    .filter(t -> t.name().equals(topics.entities()))
+                    .toList());
+        }
+        EntitiesFeed feed = open(EntitiesFeed.start(kafka, topics, city, meters));
+        assertThat(feed.awaitReady(Duration.ofSeconds(30))).isTrue();
+        Resolver resolver =
+                open(Resolver.launch(ResolverConfig.withDefaults(kafka, topics), city, Optional.of(feed), meters));
+        assertThat(resolver.awaitReady(Duration.ofSeconds(30))).isTrue();
+        WorldWriter writer = open(WorldWriter.open(kafka, topics));
+        InMemoryWorld expected = newCity();
+
+        // the second time the neighborhood is active already, with other entities
+        for (int round = 1; round <= 2; round++) {
+            List<PhysicalEntity> entities = TestCity.entities(round, round * 5_000);
+            expected.apply(ChangeSet.upsert(entities));
+            writer.apply(ChangeSet.upsert(entities));
+
+            Resolved answer = edge.answer(edge.join(ZONE_55, "air/" + round));
+
+            assertThat(answer.getReasonCode()).as("%s", answer).isZero();
+            assertThat(answer.getEntityCount())
+                    .isEqualTo(expected.resolve(ZONE_55).selected().size());
+        }
+    }
+}
