@@ -21,14 +21,34 @@ final class EverywhereInterests {
     private long levelBytes;
     private long changes;
     private int size;
+    private int groups;
 
     /** Changes whenever the answer to {@link #edges} may have changed. */
     long modCount() {
         return changes;
     }
 
+    /** How many interests there are; groups are not counted. */
     int size() {
-        return size;
+        return size - groups;
+    }
+
+    boolean isEmpty() {
+        return size == 0;
+    }
+
+    /** Adds a group, unless it is there; {@link #edges} then has the complement of its code, which is negative. */
+    void addGroup(TopicFilter filter, int code) {
+        if (!contains(filter, ~code)) {
+            apply(filter, ~code, 0, 0);
+            groups++;
+        }
+    }
+
+    /** Removes a group that is there. */
+    void removeGroup(TopicFilter filter, int code) {
+        remove(filter, ~code, 0, 0);
+        groups--;
     }
 
     /** Adds or renews an interest. */
@@ -71,7 +91,7 @@ final class EverywhereInterests {
         prune(filter.value().split("/", -1));
     }
 
-    /** The distinct edges that have an interest whose topic filter matches. */
+    /** The distinct edges that have an interest whose topic filter matches, and the groups whose topic filter does. */
     int[] edges(String topicName) {
         Edges found = new Edges();
         String[] levels = topicName.split("/", -1);

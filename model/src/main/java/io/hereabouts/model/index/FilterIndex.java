@@ -132,12 +132,13 @@ public final class FilterIndex {
         }
         tombstones.forget(interest);
         int edge = edgeCode(interest.edge());
-        if (interest.neighborhood().isEverywhere()) {
+        if (interest.neighborhood().isEverywhere() && !interest.isShared()) {
             everywhere.apply(interest.topicFilter(), edge, epoch, version);
             return true;
         }
-        int known = neighborhoods.find(interest.neighborhood());
-        int neighborhood = known == NeighborhoodTable.UNKNOWN ? create(interest.neighborhood()) : known;
+        NeighborhoodId id = indexedUnder(interest);
+        int known = neighborhoods.find(id);
+        int neighborhood = known == NeighborhoodTable.UNKNOWN ? create(id) : known;
         if (interest.isShared()) {
             share(neighborhood, interest, edge, epoch, version);
             return true;
@@ -157,14 +158,14 @@ public final class FilterIndex {
             return;
         }
         int edge = edgeCodes.getOrDefault(interest.edge(), -1);
-        if (interest.neighborhood().isEverywhere()) {
+        if (interest.neighborhood().isEverywhere() && !interest.isShared()) {
             everywhere.remove(interest.topicFilter(), edge, epoch, version);
             if (!everywhere.contains(interest.topicFilter(), edge)) {
                 tombstones.remember(interest, epoch, version);
             }
             return;
         }
-        int neighborhood = neighborhoods.find(interest.neighborhood());
+        int neighborhood = neighborhoods.find(indexedUnder(interest));
         if (interest.isShared()) {
             unshare(neighborhood, interest, edge, epoch, version);
             return;
@@ -183,12 +184,20 @@ public final class FilterIndex {
         }
     }
 
+    /** A group of {@code *} is kept like a neighborhood without a slice, which is found by its topic filter. */
+    private static NeighborhoodId indexedUnder(Interest interest) {
+        return interest.neighborhood().isEverywhere() ? interest.group().id() : interest.neighborhood();
+    }
+
     private void share(int neighborhood, Interest interest, int edge, long epoch, long version) {
         Group group = interest.group();
         if (!shares.renew(group, edge, epoch, version)) {
             int filter = filters.use(interest.topicFilter());
             shares.add(group, neighborhood, filter, edge, interest.edge(), epoch, version);
             interests.setShared(neighborhood, true);
+            if (interest.neighborhood().isEverywhere()) {
+                everywhere.addGroup(interest.topicFilter(), neighborhood);
+            }
         }
     }
 
@@ -201,6 +210,9 @@ public final class FilterIndex {
             shares.remove(group, edge);
             filters.release(filters.find(interest.topicFilter()));
             interests.setShared(neighborhood, shares.hasAny(neighborhood));
+            if (interest.neighborhood().isEverywhere() && !shares.hasAny(neighborhood)) {
+                everywhere.removeGroup(interest.topicFilter(), neighborhood);
+            }
             forgetIfUnused(neighborhood);
             renumberFilters();
         }
@@ -216,13 +228,13 @@ public final class FilterIndex {
     public void lookup(byte[] entity, byte[] topic, int from, int length, Matches out) {
         out.begin(edges, edgeCodes.size());
         int count = entities.neighborhoods(entity, found);
-        if (count == 0 && everywhere.size() == 0) {
+        if (count == 0 && everywhere.isEmpty()) {
             return;
         }
         TopicCache.Entry known = name.next(topic, from, length);
-        if (everywhere.size() > 0) {
+        if (!everywhere.isEmpty()) {
             known = known == null ? name.find() : known;
-            addEverywhere(known, out);
+            addEverywhere(entity, known, out);
         }
         if (count > 0) {
             out.entityIsKnown();
@@ -284,12 +296,16 @@ public final class FilterIndex {
                 + interests.heapBytes();
     }
 
-    private void addEverywhere(TopicCache.Entry topic, Matches out) {
+    private void addEverywhere(byte[] entity, TopicCache.Entry topic, Matches out) {
         if (!topic.isStamped(everywhere.modCount())) {
             topics.edgesOfEverywhere(topic, everywhere.edges(topic.name), everywhere.modCount());
         }
         for (int edge : topic.edgesOfEverywhere()) {
-            out.add(edge, NeighborhoodId.EVERYWHERE.handle());
+            if (edge >= 0) {
+                out.add(edge, NeighborhoodId.EVERYWHERE.handle());
+            } else {
+                shares.addChosen(~edge, Rendezvous.hash(entity), name, topic, out);
+            }
         }
     }
 

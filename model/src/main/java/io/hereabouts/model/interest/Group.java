@@ -5,14 +5,15 @@ import io.hereabouts.model.topic.SubscribedFilter;
 
 /**
  * The subscribers, at whatever edges, that share a topic filter in a neighborhood under one share name: each
- * publication goes to one of them. The same filter in another neighborhood makes another group.
+ * publication goes to one of them. The same filter in another neighborhood makes another group, and so does
+ * the one without a neighborhood ({@link NeighborhoodId#EVERYWHERE}).
  *
  * @param filter with a share name
  */
 public record Group(NeighborhoodId neighborhood, SubscribedFilter filter) {
 
     public Group {
-        if (neighborhood.isEverywhere() || filter.share().isNone()) {
+        if (filter.share().isNone()) {
             throw new IllegalArgumentException("no group: " + filter + " in neighborhood " + neighborhood);
         }
     }
@@ -22,7 +23,11 @@ public record Group(NeighborhoodId neighborhood, SubscribedFilter filter) {
      * groups with the same handle cannot be served together at one edge.
      */
     public long handle() {
-        return NeighborhoodId.ofCanonical(neighborhood.value() + "|" + filter.text())
-                .handle();
+        return id().handle();
+    }
+
+    /** An id that no neighborhood has, since what it is the hash of is no descriptor. */
+    public NeighborhoodId id() {
+        return NeighborhoodId.ofCanonical(neighborhood.value() + "|" + filter.text());
     }
 }

@@ -12,12 +12,6 @@ import io.hereabouts.model.topic.TopicFilter;
  */
 public record Interest(NeighborhoodId neighborhood, TopicFilter topicFilter, ShareName share, EdgeId edge) {
 
-    public Interest {
-        if (!share.isNone() && neighborhood.isEverywhere()) {
-            throw new IllegalArgumentException("share name '" + share + "' without a neighborhood");
-        }
-    }
-
     /** An interest that is not shared. */
     public Interest(NeighborhoodId neighborhood, TopicFilter topicFilter, EdgeId edge) {
         this(neighborhood, topicFilter, ShareName.NONE, edge);

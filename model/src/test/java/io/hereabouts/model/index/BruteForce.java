@@ -64,7 +64,7 @@ final class BruteForce {
                 return;
             }
             Write slice = slices.get(key.neighborhood);
-            if (slice != null && !slice.removal && slice.ids.contains(entity)) {
+            if (key.neighborhood.equals("*") || (slice != null && !slice.removal && slice.ids.contains(entity))) {
                 found.computeIfAbsent(key.neighborhood + "|" + key.filter, g -> new TreeSet<>())
                         .add(key.edge);
             }

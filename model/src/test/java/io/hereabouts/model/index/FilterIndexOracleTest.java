@@ -106,7 +106,7 @@ class FilterIndexOracleTest {
             for (int i = 0; i < 25; i++) {
                 filters.add(randomFilter());
             }
-            for (String n : neighborhoods.subList(0, 12)) {
+            for (String n : neighborhoods) {
                 for (String share : SHARES) {
                     for (String filter : filters) {
                         SubscribedFilter shared = SubscribedFilter.parse("$share/" + share + "/" + filter);
@@ -132,7 +132,7 @@ class FilterIndexOracleTest {
                 }
                 return slice(neighborhood, epoch, freeVersion(neighborhood, epoch, version), removal, ids);
             }
-            String share = neighborhood.equals("*") || random.nextInt(3) > 0 ? "" : "$share/" + pick(SHARES) + "/";
+            String share = random.nextInt(3) > 0 ? "" : "$share/" + pick(SHARES) + "/";
             return interest(neighborhood, share + pick(filters), pick(edges), epoch, version, removal);
         }
 
