@@ -24,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,8 +32,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Shared subscriptions with a neighborhood, of real clients on two edges and more. */
+/** Shared subscriptions, of real clients on two edges and more. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SharedSubscriptionIT {
 
@@ -260,6 +263,44 @@ class SharedSubscriptionIT {
                         .extend()
                         .retain(true)
                         .build());
+    }
+
+    @Test
+    void shouldSharePublicationsAcrossEdgesWithoutANeighborhood() {
+        List<MqttTestClient> members = Stream.of(
+                        member(stack.east, "work-1", 0),
+                        member(stack.east, "work-2", 0),
+                        member(stack.west, "work-3", 0))
+                .map(member -> member.client)
+                .toList();
+        members.forEach(member -> member.subscribe("$share/g/work/#", MqttQos.AT_LEAST_ONCE));
+
+        for (int i = 0; i < 100; i++) {
+            publisher.publish("work/a", MqttQos.AT_LEAST_ONCE, String.valueOf(i), "entity", "any/" + i);
+        }
+
+        await().untilAsserted(() -> assertThat(members.stream()
+                        .flatMap(member -> member.received().stream())
+                        .map(GroupMember::number))
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(0, 100).boxed().toList()));
+        assertThat(members).allSatisfy(member -> assertThat(member.received()).isNotEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "$share/g/"})
+    void shouldDeliverWhatIsPublishedOnTheSubackOfAPlainSubscription(String share) {
+        MqttTestClient subscriber = member(stack.east, "new-topics", 0).client;
+        List<String> topics = IntStream.range(0, 50)
+                .mapToObj(i -> "new/" + share.length() + "/" + i)
+                .toList();
+
+        for (String topic : topics) {
+            subscriber.subscribe(share + topic, MqttQos.AT_LEAST_ONCE);
+            publisher.publish(topic, MqttQos.AT_LEAST_ONCE, topic, "entity", ENTITIES.get(0));
+        }
+
+        await().untilAsserted(() -> assertThat(subscriber.payloads()).isEqualTo(topics));
     }
 
     @Test

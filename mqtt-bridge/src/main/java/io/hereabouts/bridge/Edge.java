@@ -92,7 +92,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
         // Subscriptions end before deliveries, so that what a member of a group leaves goes to another member.
         var sessionEvents = new SessionEvents(table, List.of(wills, store, deliveries, statuses));
-        var subscribing = new SubscriptionService(runtime, subscriptions, List.of(statuses, retained));
+        var subscribing =
+                new SubscriptionService(runtime, producers.kafkaDown(), subscriptions, List.of(statuses, retained));
         var dispatcher = new DeliveryDispatcher(
                 runtime, table, subscriptions, statuses, deliveries.queues(), List.of(retained, shared));
 

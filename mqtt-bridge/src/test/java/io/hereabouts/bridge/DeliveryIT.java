@@ -6,6 +6,9 @@ import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
@@ -24,12 +27,14 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class DeliveryIT {
 
@@ -218,6 +223,84 @@ class DeliveryIT {
         assertThat(stack.count("hereabouts.edge.dropped", "reason", "packet_too_large"))
                 .isEqualTo(1);
         reader.disconnect();
+    }
+
+    @Test
+    void shouldQueueABurstOfPlainMessagesInMemory() {
+        Edge edge = stack.edge("e");
+        offlineSubscriber(edge);
+
+        publishPlain(stack.client(edge, "p"), 5_000);
+
+        try (MqttTestClient reader = MqttTestClient.create(edge.port(), "reader")) {
+            reader.resumeSession(0);
+            await().untilAsserted(() -> assertThat(reader.received().size()).isEqualTo(5_000));
+        }
+    }
+
+    @Test
+    void shouldCountAndLogThePlainMessagesThatHiveMqDiscards() {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        Logger logger = (Logger) LoggerFactory.getLogger("io.hereabouts.bridge.delivery");
+        logger.addAppender(log);
+        try {
+            Edge edge = stack.edge("e", b -> b.window(10).queueMessages(10).plainQueue(20));
+            offlineSubscriber(edge);
+
+            publishPlain(stack.client(edge, "p"), 100);
+
+            await().untilAsserted(() -> assertThat(
+                            stack.count("hereabouts.edge.dropped", "reason", "broker_queue", "qos", "1"))
+                    .isEqualTo(70));
+            assertThat(log.list).singleElement().asString().contains("WARN", "reader", "queue is full");
+        } finally {
+            logger.detachAppender(log);
+        }
+    }
+
+    @Test
+    void shouldCountWhatWasQueuedAndIsTooLargeForTheNextConnection() {
+        pipeline.define(N, "x");
+        Edge edge = stack.edge("e");
+        offlineSubscriber(edge);
+        await().until(() -> !pipeline.interests().isEmpty());
+        MqttTestClient publisher = stack.client(edge, "p");
+        MqttTestClient witness = stack.client(edge, "witness");
+        witness.subscribe("t", QOS_1);
+        publisher.publish("t", QOS_1, "x".repeat(1_000));
+        publisher.publish("t", QOS_1, "x".repeat(1_000), "entity", "x");
+        publisher.publish("t", QOS_1, "small", "entity", "x");
+        await().until(() -> witness.payloads().contains("small"));
+
+        try (MqttTestClient reader = MqttTestClient.create(edge.port(), "reader")) {
+            reader.blocking()
+                    .connectWith()
+                    .cleanStart(false)
+                    .restrictions()
+                    .maximumPacketSize(500)
+                    .applyRestrictions()
+                    .send();
+
+            await().untilAsserted(() -> assertThat(reader.payloads()).containsExactly("small"));
+            await().untilAsserted(() -> assertThat(stack.count("hereabouts.edge.dropped", "reason", "packet_too_large"))
+                    .isEqualTo(2));
+            assertThat(stack.count("hereabouts.edge.dropped")).isEqualTo(2);
+        }
+    }
+
+    private static void offlineSubscriber(Edge edge) {
+        try (MqttTestClient reader =
+                MqttTestClient.create(edge.port(), "reader").startSession(600)) {
+            reader.subscribe("t", QOS_1);
+        }
+    }
+
+    private static void publishPlain(MqttTestClient publisher, int count) {
+        IntStream.range(0, count)
+                .mapToObj(i -> publisher.publishAsync("t", 1, "m" + i))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     @Test

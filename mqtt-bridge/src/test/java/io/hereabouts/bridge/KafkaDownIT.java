@@ -15,6 +15,7 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAck;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.schemas.kafka.KafkaConnection;
@@ -105,7 +106,11 @@ class KafkaDownIT {
             assertThat(stack.count("hereabouts.edge.refused", "reason", "will_kafka_down"))
                     .isEqualTo(2);
 
-            assertThat(next.subscribe("plain/#", MqttQos.AT_LEAST_ONCE).getReasonCodes())
+            Mqtt5SubAck suback = next.subscribe("plain/#", MqttQos.AT_LEAST_ONCE);
+            assertThat(suback.getReasonString().orElseThrow().toString())
+                    .as("it has not waited for the resolver")
+                    .contains("Kafka does not answer");
+            assertThat(suback.getReasonCodes())
                     .as("plain MQTT goes on")
                     .containsExactly(Mqtt5SubAckReasonCode.GRANTED_QOS_1);
             next.publish("plain/x", MqttQos.AT_LEAST_ONCE, "plain");

@@ -1,5 +1,7 @@
 package io.hereabouts.bridge;
 
+import static com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAckReasonCode.NO_SUBSCRIPTIONS_EXISTED;
+import static com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAckReasonCode.SUCCESS;
 import static io.hereabouts.bridge.EdgeStack.descriptor;
 import static io.hereabouts.bridge.EdgeStack.neighborhood;
 import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
@@ -8,6 +10,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -388,10 +392,68 @@ class SubscribeIT {
     }
 
     @Test
-    void shouldCountSharedGroupsThatGetNoSpatialPublications() {
+    void shouldGrantAPlainSubscriptionThatNoRouterConfirmsAndServeItLater() {
+        pipeline.sendApplied = false;
         MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
-        client.subscribe("$share/g/t", QOS_1);
-        assertThat(stack.count("hereabouts.edge.unserved", "reason", "shared")).isEqualTo(1);
-        assertThat(stack.table(stack.topics.interests())).isEmpty();
+
+        Mqtt5SubAck suback = client.subscribe("t", QOS_1);
+
+        assertThat(suback.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.GRANTED_QOS_1);
+        assertThat(suback.getReasonString().map(Object::toString)).hasValueSatisfying(reason -> assertThat(reason)
+                .contains("not active yet", "the router has not applied"));
+        client.publish("t", QOS_1, "x", "entity", "a1");
+        await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("x"));
+    }
+
+    @Test
+    void shouldSayForEachTopicFilterOfAnUnsubscribeWhetherItWasSubscribed() {
+        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        List<String> plain = List.of("plain", "$share/g/t", "$SYS/#", "$hereabouts/neighborhoods/#");
+        plain.forEach(filter -> client.subscribe(filter, QOS_1));
+        client.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "one");
+        client.subscribe("u", QOS_1, "neighborhood", ONE, "neighborhood-id", "one");
+
+        assertThat(unsubscribe(client, List.of("t", "plain"), "neighborhood-id", "two")
+                        .getReasonCodes())
+                .containsExactly(NO_SUBSCRIPTIONS_EXISTED, NO_SUBSCRIPTIONS_EXISTED);
+        Mqtt5UnsubAck misspelt = unsubscribe(client, List.of("t", "plain"), "neighbourhood-id", "two");
+        assertThat(misspelt.getReasonCodes()).containsExactly(NO_SUBSCRIPTIONS_EXISTED, NO_SUBSCRIPTIONS_EXISTED);
+        assertThat(misspelt.getReasonString().orElseThrow().toString()).contains("expected neighborhood-id");
+        assertThat(unsubscribe(client, List.of("other", "t"), "neighborhood-id", "one")
+                        .getReasonCodes())
+                .containsExactly(NO_SUBSCRIPTIONS_EXISTED, SUCCESS);
+        assertThat(unsubscribe(client, List.of("u", "u")).getReasonCodes())
+                .containsExactly(SUCCESS, NO_SUBSCRIPTIONS_EXISTED);
+        assertThat(unsubscribe(client, plain).getReasonCodes()).containsOnly(SUCCESS);
+        assertThat(unsubscribe(client, plain).getReasonCodes()).containsOnly(NO_SUBSCRIPTIONS_EXISTED);
+        awaitNothingLeft();
+    }
+
+    private static Mqtt5UnsubAck unsubscribe(MqttTestClient client, List<String> filters, String... properties) {
+        return client.blocking()
+                .unsubscribe(Mqtt5Unsubscribe.builder()
+                        .addTopicFilters(filters.stream().map(MqttTopicFilter::of))
+                        .userProperties(MqttPackets.userProperties(properties))
+                        .build());
+    }
+
+    @Test
+    void shouldAcceptLineBreaksAndTabsOnlyInTheUserPropertiesOfASubscribe() {
+        Edge edge = edge(Duration.ofSeconds(60));
+        MqttTestClient client = stack.client(edge, "c");
+
+        client.subscribe("t", QOS_1, "neighborhood", ONE.replace("[", "[\r\n\t") + "\n");
+        client.publish("t", QOS_1, "x", "entity", "a1");
+        await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("x"));
+
+        List<Consumer<MqttTestClient>> malformed = List.of(
+                c -> c.subscribeAsync("t\n", 1),
+                c -> c.async().subscribe(MqttPackets.subscription("t", QOS_1, "neighborhood", ONE + "\u0007")),
+                c -> c.publishAsync(MqttPackets.message("t", QOS_1, "x", "k", "a\nb")));
+        for (Consumer<MqttTestClient> send : malformed) {
+            MqttTestClient refused = stack.client(edge, "refused");
+            send.accept(refused);
+            assertThat(refused.awaitDisconnect().getReasonCode()).isEqualTo(Mqtt5DisconnectReasonCode.MALFORMED_PACKET);
+        }
     }
 }

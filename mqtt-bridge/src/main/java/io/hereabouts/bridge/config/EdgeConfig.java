@@ -76,7 +76,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
      * The limits of the clients' queues. QoS 0 is counted apart from QoS 1 and 2.
      *
      * @param window messages that a client may have at the broker at a time
-     * @param messages of QoS 1 and 2 that a client may have at the broker if sessions are persistent
+     * @param messages of QoS 1 and 2 that a client may have at the broker; only plain ones if sessions are in memory
      * @param bytes that may wait for one client
      * @param backpressureBytes of all clients that may wait for a broker with persistent sessions before the edge stops
      *     reading from Kafka; and as many that are in memory only, before they are dropped
@@ -151,7 +151,8 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
 
     /** Messages that the broker must be able to queue for a client: the edge's deliveries and plain messages. */
     public int queueLimit() {
-        return (persistsSessions() ? queues.messages() : queues.window()) + mqtt.plainQueue();
+        return (persistsSessions() ? queues.messages() : Math.max(queues.messages(), queues.window()))
+                + mqtt.plainQueue();
     }
 
     /** Begins with the defaults, listening on any free port of localhost. */

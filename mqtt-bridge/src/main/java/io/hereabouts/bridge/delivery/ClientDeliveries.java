@@ -242,9 +242,9 @@ public final class ClientDeliveries {
         endIfDone();
     }
 
-    /** Another extension has kept the message from the client after it was reported as written. */
-    public void prevented(String name, long token, long now) {
-        drop(name, 1, token, DropReason.PREVENTED, now);
+    /** A message of QoS 1 or 2 that was reported as written has not reached the socket. */
+    public void notWritten(String name, long token, DropReason reason, long now) {
+        drop(name, 1, token, reason, now);
     }
 
     /** The message expired on its way from the broker's queue to the client. */
@@ -335,7 +335,7 @@ public final class ClientDeliveries {
         return clients.values().stream().mapToLong(ClientWindows::waitingBytes).sum();
     }
 
-    /** Counts messages that the broker must have dropped; it says neither that it drops a message nor why. */
+    /** Gives up messages that the broker must have dropped; it does not say which ones it drops. */
     private void droppedByBroker(List<OutboundPublish> messages, long now) {
         messages.forEach(message ->
                 output.dropped(message, message.expiresAt() <= now ? DropReason.EXPIRED : DropReason.BROKER_QUEUE));

@@ -46,11 +46,14 @@ public final class Deliveries implements SessionListener {
      */
     private static final int MAX_ENQUEUING = 128;
 
+    private static final String TOO_LARGE = "they exceed the client's Maximum Packet Size";
+
     private final EdgeRuntime runtime;
     private final Broker broker;
     private final Reassigner shared;
     private final ClientDeliveries clients;
     private final LastDrops drops = new LastDrops();
+    private final DropLog log = new DropLog();
 
     /** By connection, the tokens that no earlier connection of its client was sent. */
     private final Map<Long, LongPredicate> unwritten = new ConcurrentHashMap<>();
@@ -105,9 +108,25 @@ public final class Deliveries implements SessionListener {
         runtime.loop().execute(() -> clients.acknowledged(client, token, runtime.now()));
     }
 
-    /** Another extension has prevented a message that was reported as written. Thread-safe. */
-    public void prevented(String client, long token) {
-        runtime.loop().execute(() -> clients.prevented(client, token, runtime.now()));
+    /** A message of QoS 1 or 2 that was reported as written has not reached the socket. Thread-safe. */
+    public void notWritten(String client, long token, DropReason reason) {
+        runtime.loop().execute(() -> clients.notWritten(client, token, reason, runtime.now()));
+    }
+
+    /** A message that is not tracked here exceeds its client's Maximum Packet Size. Thread-safe. */
+    public void tooLarge(String client, int qos) {
+        runtime.metrics().dropped(DropReason.PACKET_TOO_LARGE, qos);
+        log.dropped(client, DropReason.PACKET_TOO_LARGE, TOO_LARGE, runtime.now());
+    }
+
+    /**
+     * The broker has discarded a message, with or without an entity. Thread-safe.
+     *
+     * @param receiver a client id or a shared subscription
+     */
+    public void discarded(String receiver, int qos, String cause) {
+        runtime.metrics().dropped(DropReason.BROKER_QUEUE, qos);
+        log.dropped(receiver, DropReason.BROKER_QUEUE, cause, runtime.now());
     }
 
     /** A message has expired between the broker's queue and the client. Thread-safe. */
@@ -176,9 +195,19 @@ public final class Deliveries implements SessionListener {
 
         @Override
         public void dropped(OutboundPublish message, DropReason reason) {
+            String client = message.recipient().client();
             int qos = message.recipient().qos();
-            runtime.metrics().dropped(reason, qos);
-            drops.dropped(message.recipient().client(), new Drop(reason, qos, runtime.now()));
+            long now = runtime.now();
+            drops.dropped(client, new Drop(reason, qos, now));
+            // what the broker discards was counted when it did
+            if (reason != DropReason.BROKER_QUEUE) {
+                runtime.metrics().dropped(reason, qos);
+            }
+            if (reason == DropReason.CLIENT_QUEUE_FULL) {
+                log.dropped(client, reason, "its queue is full; see edge.queue-messages and edge.queue-bytes", now);
+            } else if (reason == DropReason.PACKET_TOO_LARGE) {
+                log.dropped(client, reason, TOO_LARGE, now);
+            }
         }
 
         @Override

@@ -4,6 +4,7 @@ import com.hivemq.extension.sdk.api.client.ClientContext;
 import io.hereabouts.bridge.delivery.Deliveries;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.hivemq.internal.DeliveryEvents;
+import io.hereabouts.schemas.mqtt.DropReason;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -65,7 +66,17 @@ final class DeliveryTracker implements ClientInterceptor {
         public void prevented(int packetId) {
             Long token = unacknowledged.remove(packetId);
             if (token != null) {
-                deliveries.prevented(client, token);
+                deliveries.notWritten(client, token, DropReason.PREVENTED);
+            }
+        }
+
+        @Override
+        public void tooLarge(int packetId, int qos) {
+            Long token = unacknowledged.remove(packetId);
+            if (token == null) {
+                deliveries.tooLarge(client, qos);
+            } else {
+                deliveries.notWritten(client, token, DropReason.PACKET_TOO_LARGE);
             }
         }
 

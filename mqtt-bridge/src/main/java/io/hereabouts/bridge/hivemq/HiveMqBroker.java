@@ -93,6 +93,11 @@ public final class HiveMqBroker implements Broker {
         running = true;
     }
 
+    /** See {@link ClientQueues#watch}. */
+    AutoCloseable watchDiscards(ClientQueues.Discards listener) {
+        return sdk().queues().watch(listener);
+    }
+
     /** The services stay: interceptors must be able to disconnect clients for as long as HiveMQ calls them. */
     private void stopping() {
         running = false;

@@ -36,6 +36,7 @@ public final class Interceptors {
 
     private final EdgeRuntime runtime;
     private final HiveMqBroker broker;
+    private final Deliveries deliveries;
     private final ConnectInterceptor connects;
     private final List<ClientInterceptor> packets;
 
@@ -55,6 +56,7 @@ public final class Interceptors {
         WillInterceptor wills = new WillInterceptor(runtime, broker, security, in.publishing(), in.wills());
         this.runtime = runtime;
         this.broker = broker;
+        this.deliveries = out.deliveries();
         this.connects = new ConnectInterceptor(
                 runtime, broker, security, sessions, wills, in.publishing().pubrecs());
         this.packets = List.of(
@@ -72,6 +74,7 @@ public final class Interceptors {
      */
     public void register(Admitting admitting) {
         broker.start();
+        runtime.own(broker.watchDiscards(deliveries::discarded));
         runtime.prepareForClients();
         PreexistingConnections preexisting = new PreexistingConnections(broker);
         Services.interceptorRegistry().setConnectInboundInterceptorProvider(in -> connects);

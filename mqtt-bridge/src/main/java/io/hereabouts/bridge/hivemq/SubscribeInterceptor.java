@@ -13,6 +13,7 @@ import com.hivemq.extension.sdk.api.interceptor.subscribe.SubscribeInboundInterc
 import com.hivemq.extension.sdk.api.interceptor.subscribe.parameter.SubscribeInboundInput;
 import com.hivemq.extension.sdk.api.interceptor.subscribe.parameter.SubscribeInboundOutput;
 import com.hivemq.extension.sdk.api.packets.general.ModifiableUserProperties;
+import com.hivemq.extension.sdk.api.packets.suback.ModifiableSubackPacket;
 import com.hivemq.extension.sdk.api.packets.subscribe.ModifiableSubscription;
 import com.hivemq.extension.sdk.api.packets.subscribe.RetainHandling;
 import com.hivemq.extension.sdk.api.packets.subscribe.SubackReasonCode;
@@ -35,6 +36,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,6 +85,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
     public void install(Connection connection, ClientContext context, ClientPipeline pipeline) {
         OfConnection interceptor = new OfConnection(connection);
         connection.authorizer(interceptor);
+        pipeline.acceptLineBreaksInSubscribe();
         context.addSubscribeInboundInterceptor(interceptor);
         context.addSubackOutboundInterceptor(interceptor);
     }
@@ -145,9 +149,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
             if (decision instanceof SubscribeRules.Status status) {
                 return statuses.subscribe(connection.client, status.filter());
             }
-            if (decision instanceof SubscribeRules.Unserved unserved) {
-                runtime.metrics().unserved(unserved.reason());
-            }
+
             return PendingFilter.decided(Verdict.GRANTED);
         }
 
@@ -189,9 +191,8 @@ final class SubscribeInterceptor implements ClientInterceptor {
             if (verdict.code() == ReasonCode.SUCCESS) {
                 output.authorizeSuccessfully();
             } else {
-                String reason = verdict.reason();
-                output.failAuthorization(
-                        ReasonCodes.suback(verdict.code()), reason.substring(0, Math.min(reason.length(), maxReason)));
+
+                output.failAuthorization(ReasonCodes.suback(verdict.code()), abbreviate(verdict.reason(), maxReason));
             }
         }
 
@@ -202,11 +203,34 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     && subscribe.filters().stream()
                             .anyMatch(filter -> filter.beforeSuback().isPresent())) {
                 List<SubackReasonCode> codes = input.getSubackPacket().getReasonCodes();
+                addWarnings(subscribe.filters(), output.getSubackPacket());
                 subscriptions.acknowledge(
                         subscribe.filters(),
                         i -> i < codes.size() && GRANTED.contains(codes.get(i)),
                         output.async(SLACK)::resume);
             }
+        }
+
+        /** HiveMQ's reason string has only the reasons of refused topic filters. */
+        private static void addWarnings(List<PendingFilter> filters, ModifiableSubackPacket suback) {
+            Stream<String> warnings = filters.stream()
+                    .map(filter -> filter.verdict().getNow(INTERNAL_ERROR))
+                    .filter(verdict -> verdict.code() == ReasonCode.SUCCESS
+                            && !verdict.reason().isEmpty())
+                    .map(Verdict::reason);
+            String text = Stream.concat(suback.getReasonString().stream(), warnings)
+                    .distinct()
+                    .collect(Collectors.joining("; "));
+            if (!text.isEmpty()) {
+                suback.setReasonString(abbreviate(text, MAX_REASONS));
+            }
+        }
+
+        /** Does not split a surrogate pair, which would make the string malformed. */
+        private static String abbreviate(String text, int maxChars) {
+            return text.length() <= maxChars
+                    ? text
+                    : text.substring(0, Character.isLowSurrogate(text.charAt(maxChars)) ? maxChars - 1 : maxChars);
         }
     }
 }

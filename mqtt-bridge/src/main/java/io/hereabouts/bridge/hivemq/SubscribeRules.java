@@ -30,9 +30,6 @@ final class SubscribeRules {
     /** It asks for the status of the client's neighborhoods. */
     record Status(TopicFilter filter) implements Decision {}
 
-    /** It is plain MQTT and gets no spatial publications. */
-    record Unserved(String reason) implements Decision {}
-
     /** It is HiveMQ's business alone. */
     record PassOn() implements Decision {}
 
@@ -77,7 +74,9 @@ final class SubscribeRules {
                     "a topic filter of the packet is malformed")));
             return decisions;
         }
-        ConstraintParser.Result constraint = constraints.parse(packet.getUserProperties()::getAllForName);
+        ConstraintParser.Result constraint = UserPropertySpelling.check(packet.getUserProperties())
+                .<ConstraintParser.Result>map(text -> new ConstraintParser.Invalid("misspelt_property", text))
+                .orElseGet(() -> constraints.parse(packet.getUserProperties()::getAllForName));
         for (com.hivemq.extension.sdk.api.packets.subscribe.Subscription f : filters) {
             Subscription.Options options = new Subscription.Options(
                     f.getQos().getQosNumber(),
@@ -131,10 +130,7 @@ final class SubscribeRules {
         if (wanted.isHidden()) {
             return hidden(wanted);
         }
-        if (shared) {
-            return new Unserved("shared");
-        }
-        return filter.startsWith("$") ? new PassOn() : new Serve(wanted);
+        return inner.value().startsWith("$") ? new PassOn() : new Serve(wanted);
     }
 
     private static Decision hidden(Subscription wanted) {

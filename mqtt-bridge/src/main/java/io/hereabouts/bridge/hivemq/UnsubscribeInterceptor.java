@@ -8,7 +8,8 @@ import com.hivemq.extension.sdk.api.interceptor.unsuback.parameter.UnsubackOutbo
 import com.hivemq.extension.sdk.api.interceptor.unsubscribe.UnsubscribeInboundInterceptor;
 import com.hivemq.extension.sdk.api.interceptor.unsubscribe.parameter.UnsubscribeInboundInput;
 import com.hivemq.extension.sdk.api.interceptor.unsubscribe.parameter.UnsubscribeInboundOutput;
-import io.hereabouts.bridge.delivery.Broker;
+import com.hivemq.extension.sdk.api.packets.unsuback.UnsubackReasonCode;
+import com.hivemq.extension.sdk.api.packets.unsubscribe.UnsubscribePacket;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.subscription.HiddenTopics;
@@ -18,28 +19,36 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Handles UNSUBSCRIBE packets. HiveMQ gets the packet at once, so that nothing that is published later
  * overtakes it; only the UNSUBACK waits for the edge. HiveMQ answers with a reason code for each topic filter in the
  * packet, so their number has to stay: each is replaced by one hidden topic filter, and any others are removed from
- * HiveMQ's store directly.
+ * HiveMQ's store directly. HiveMQ reports success whether or not the client had the subscription, so the edge corrects
+ * the reason codes (MQTT 5.0 §3.11.3).
  */
 final class UnsubscribeInterceptor implements ClientInterceptor {
 
     private static final Duration SLACK = Duration.ofSeconds(10);
 
-    private final Broker broker;
+    /** What the UNSUBACK says. */
+    private record Answer(List<UnsubackReasonCode> codes, Optional<String> reason) {}
+
+    private final HiveMqBroker broker;
     private final SubscriptionService subscriptions;
     private final StatusTopics statuses;
 
-    UnsubscribeInterceptor(Broker broker, SubscriptionService subscriptions, StatusTopics statuses) {
+    UnsubscribeInterceptor(HiveMqBroker broker, SubscriptionService subscriptions, StatusTopics statuses) {
         this.broker = broker;
         this.subscriptions = subscriptions;
         this.statuses = statuses;
@@ -55,8 +64,8 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
     private final class OfConnection implements UnsubscribeInboundInterceptor, UnsubackOutboundInterceptor {
         private final String client;
 
-        /** What the edge has yet to remove before the UNSUBACK, by packet id. */
-        private final Map<Integer, CompletableFuture<Void>> removals = new HashMap<>();
+        /** By packet id; each completes when the edge has removed the subscriptions. */
+        private final Map<Integer, CompletableFuture<Answer>> answers = new HashMap<>();
 
         OfConnection(String client) {
             this.client = client;
@@ -64,31 +73,73 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
 
         @Override
         public void onInboundUnsubscribe(UnsubscribeInboundInput input, UnsubscribeInboundOutput output) {
-            List<String> filters = input.getUnsubscribePacket().getTopicFilters();
-            List<String> ids = input.getUnsubscribePacket()
-                    .getUserProperties()
-                    .getAllForName(UserPropertyNames.DEFAULT.neighborhoodId());
+            UnsubscribePacket packet = input.getUnsubscribePacket();
+            List<String> filters = packet.getTopicFilters();
+            Optional<String> misspelt = UserPropertySpelling.check(packet.getUserProperties());
+            if (misspelt.isPresent()) {
+                output.getUnsubscribePacket()
+                        .setTopicFilters(IntStream.range(0, filters.size())
+                                .mapToObj(HiddenTopics::placeholder)
+                                .toList());
+                answers.put(
+                        packet.getPacketIdentifier(),
+                        CompletableFuture.completedFuture(new Answer(codes(filters, List.of(), Set.of()), misspelt)));
+                return;
+            }
+            List<String> ids = packet.getUserProperties().getAllForName(UserPropertyNames.DEFAULT.neighborhoodId());
             List<String> rewritten = rewrite(filters, ids);
             if (!rewritten.equals(filters)) {
                 output.getUnsubscribePacket().setTopicFilters(rewritten);
             }
+            // only HiveMQ has all topic filters that begin with $; it answers before it gets this packet
+            CompletionStage<Set<String>> stored = filters.stream().anyMatch(filter -> filter.startsWith("$"))
+                    ? broker.topicFilters(client)
+                            .thenApply(all ->
+                                    rewritten.stream().filter(all::contains).collect(Collectors.toSet()))
+                    : CompletableFuture.completedStage(Set.of());
             filters.stream().filter(HiddenTopics::isStatus).forEach(filter -> statuses.unsubscribe(client, filter));
-            removals.put(
-                    input.getUnsubscribePacket().getPacketIdentifier(),
-                    subscriptions
-                            .unsubscribe(client, filters, ids)
-                            .thenCompose(removed -> removeHidden(removed, rewritten)));
+            answers.put(
+                    packet.getPacketIdentifier(),
+                    subscriptions.unsubscribe(client, filters, ids).thenCompose(removed -> removeHidden(
+                                    removed, rewritten)
+                            .thenCombine(
+                                    stored,
+                                    (done, had) -> new Answer(codes(filters, removed, had), Optional.empty()))));
+        }
+
+        /** A topic filter that is named twice is found once, as if there were two packets (MQTT 5.0 §3.10.4). */
+        private static List<UnsubackReasonCode> codes(
+                List<String> filters, List<Subscription> removed, Set<String> stored) {
+            Set<String> existed = new HashSet<>(stored);
+            removed.forEach(subscription -> existed.add(subscription.filter().text()));
+            List<UnsubackReasonCode> codes = new ArrayList<>();
+            for (String filter : filters) {
+                codes.add(
+                        existed.remove(filter)
+                                ? UnsubackReasonCode.SUCCESS
+                                : UnsubackReasonCode.NO_SUBSCRIPTIONS_EXISTED);
+            }
+            return codes;
         }
 
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
         public void onOutboundUnsuback(UnsubackOutboundInput input, UnsubackOutboundOutput output) {
-            CompletableFuture<Void> removal =
-                    removals.remove(input.getUnsubackPacket().getPacketIdentifier());
-            if (removal != null) {
-                Async<UnsubackOutboundOutput> held = output.async(SLACK);
-                removal.whenComplete((ok, failure) -> held.resume());
+            CompletableFuture<Answer> pending =
+                    answers.remove(input.getUnsubackPacket().getPacketIdentifier());
+            if (pending == null) {
+                return;
             }
+            // none for MQTT 3, and errors if HiveMQ has failed
+            boolean succeeded = input.getUnsubackPacket().getReasonCodes().contains(UnsubackReasonCode.SUCCESS);
+            Async<UnsubackOutboundOutput> held = output.async(SLACK);
+            pending.thenAccept(answer -> {
+                        if (succeeded) {
+                            output.getUnsubackPacket().setReasonCodes(answer.codes());
+                            answer.reason().ifPresent(output.getUnsubackPacket()::setReasonString);
+                        }
+                    })
+                    .whenComplete((ok, failure) -> held.resume());
         }
 
         private List<String> rewrite(List<String> filters, List<String> ids) {

@@ -151,11 +151,6 @@ public final class EdgeMetrics {
         count("hereabouts.edge.rerouted", "to", to);
     }
 
-    /** A subscription that spatial publications do not reach. */
-    public void unserved(String reason) {
-        count("hereabouts.edge.unserved", "reason", reason);
-    }
-
     /** Registers a value of one edge, which is read whenever somebody looks. */
     void gauge(String name, EdgeId edge, Supplier<Number> value) {
         Gauge.builder(name, value).tag("edge", edge.value()).register(registry);

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.subscription.BrokerSubscription;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.Collection;
 import java.util.HashSet;
@@ -166,8 +167,11 @@ final class SubscriptionDiff {
                 if (!edges.statusFilters().test(b.client(), statuses)) {
                     differences.add(new UnservedStatus(b.client(), statuses));
                 }
-            } else if (!filter.startsWith("$") && !serves) {
-                differences.add(new Unserved(Subscription.plain(b.client(), TopicFilter.parse(filter), b.options())));
+            } else if (!serves) {
+                SubscribedFilter plain = SubscribedFilter.parse(filter);
+                if (!plain.topicFilter().value().startsWith("$")) {
+                    differences.add(new Unserved(Subscription.plain(b.client(), plain, b.options())));
+                }
             }
         }
         return differences;

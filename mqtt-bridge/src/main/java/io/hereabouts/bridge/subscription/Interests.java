@@ -103,6 +103,14 @@ final class Interests {
         }
     }
 
+    /** Forgets a waiter; it goes on holding the interest. */
+    void stopWaiting(Interest interest, @Nullable Waiter waiter) {
+        State state = states.get(interest);
+        if (state != null) {
+            state.waiters.remove(waiter);
+        }
+    }
+
     /** One holder less; its waiter, if it is still waiting, is forgotten. */
     void release(Interest interest, @Nullable Waiter waiter) {
         State state = states.get(interest);

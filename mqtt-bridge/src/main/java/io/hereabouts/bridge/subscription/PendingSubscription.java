@@ -12,9 +12,11 @@ final class PendingSubscription {
     /** Notified exactly once; it must not call back. */
     public interface Outcome {
         /**
-         * All is ready: the broker may store the subscription; {@link Subscriptions#commit} follows before the SUBACK.
+         * The broker may store the subscription; {@link Subscriptions#commit} follows before the SUBACK.
+         *
+         * @param warning for the reason string of the SUBACK; empty if there is nothing to say
          */
-        void ready();
+        void ready(String warning);
 
         /** Nothing is left behind. */
         void refused(ReasonCode reasonCode, String reason);

@@ -31,8 +31,8 @@ public record Subscription(
     public record Key(String client, SubscribedFilter filter, Optional<String> name) {}
 
     /** A subscription without constraint. */
-    public static Subscription plain(String client, TopicFilter topicFilter, Options options) {
-        return new Subscription(client, topicFilter, ShareName.NONE, Constraint.NONE, options);
+    public static Subscription plain(String client, SubscribedFilter filter, Options options) {
+        return new Subscription(client, filter.topicFilter(), filter.share(), Constraint.NONE, options);
     }
 
     public Key key() {
@@ -91,7 +91,7 @@ public record Subscription(
     /** The topic filter under which the broker keeps it. */
     public String brokerFilter() {
         return name().map(name -> HiddenTopics.hide(client, share, name, topicFilter.value()))
-                .orElse(topicFilter.value());
+                .orElseGet(() -> filter().text());
     }
 
     /** What this edge asks of the resolver so that the subscription is served. */

@@ -10,48 +10,53 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /** Executes SUBSCRIBE and UNSUBSCRIBE on the edge's thread. Thread-safe but for {@link #serve}; nothing blocks. */
 public final class SubscriptionService {
 
+    /** How long the SUBACK of a plain subscription waits for resolver and routers. */
+    private static final Duration PLAIN_TIMEOUT = Duration.ofSeconds(2);
+
     private final EdgeRuntime runtime;
+    private final BooleanSupplier kafkaDown;
     private final Subscriptions subscriptions;
     private final List<SubscriptionListener> listeners;
 
-    public SubscriptionService(EdgeRuntime runtime, Subscriptions subscriptions, List<SubscriptionListener> listeners) {
+    public SubscriptionService(
+            EdgeRuntime runtime,
+            BooleanSupplier kafkaDown,
+            Subscriptions subscriptions,
+            List<SubscriptionListener> listeners) {
         this.runtime = runtime;
+        this.kafkaDown = kafkaDown;
         this.subscriptions = subscriptions;
         this.listeners = List.copyOf(listeners);
     }
 
     /**
-     * Begins a subscription. One with a constraint is granted when it is active, a plain one at once.
+     * Begins a subscription. It is granted when it is active; a plain one after two seconds at the latest, and at once
+     * while Kafka is known to be down.
      *
-     * @param timeout after which one that is not active is refused
+     * @param timeout after which one with a constraint is refused
      */
     public PendingFilter subscribe(Subscription wanted, Duration timeout) {
-        if (!wanted.isHidden()) {
-            return new PendingFilter(CompletableFuture.completedFuture(Verdict.GRANTED), Optional.of(stored -> {
-                if (stored) {
-                    serve(wanted);
-                }
-            }));
-        }
+        long plainMillis = kafkaDown.getAsBoolean() ? 0 : Math.min(timeout.toMillis(), PLAIN_TIMEOUT.toMillis());
+        long millis = wanted.isHidden() ? timeout.toMillis() : plainMillis;
         CompletableFuture<Verdict> verdict = new CompletableFuture<>();
         // set by one task of the edge's thread, and read by a later one
         AtomicReference<PendingSubscription> pending = new AtomicReference<>();
         runtime.loop()
-                .execute(() -> pending.set(
-                        subscriptions.begin(wanted, runtime.now(), timeout.toMillis(), completing(verdict))));
+                .execute(() -> pending.set(subscriptions.begin(wanted, runtime.now(), millis, completing(verdict))));
         return new PendingFilter(verdict, Optional.of(stored -> finish(Objects.requireNonNull(pending.get()), stored)));
     }
 
     private PendingSubscription.Outcome completing(CompletableFuture<Verdict> verdict) {
         return new PendingSubscription.Outcome() {
             @Override
-            public void ready() {
-                verdict.complete(Verdict.GRANTED);
+            public void ready(String warning) {
+                verdict.complete(new Verdict(ReasonCode.SUCCESS, warning));
             }
 
             @Override

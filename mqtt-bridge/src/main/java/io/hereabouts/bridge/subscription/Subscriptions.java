@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * interest requested → resolved, and applied by every partition that the resolver named → row stored in Kafka →
  * subscription stored by the broker → served in place of the old one, whose interest is released → SUBACK. If a step
  * fails, those before it are rolled back, so that a refused replacement leaves the old subscription whole. A plain
- * subscription waits for nothing: its interest and its row follow, retried until Kafka acknowledges them.
+ * subscription is granted even if its interest is not active in time, because the broker serves it with messages without
+ * an entity meanwhile. Its row follows the SUBACK, because the broker keeps all that there is to know of it.
  *
  * <p>Has no I/O: side effects go to {@link Effects}, time is an argument in milliseconds. Owned by one thread.
  */
@@ -86,9 +87,10 @@ public final class Subscriptions {
     }
 
     /**
-     * A client wants a neighborhood.
+     * Begins to make a subscription active.
      *
-     * @param timeoutMillis after which it is refused
+     * @param timeoutMillis after which it is refused or, if it is plain, granted all the same; 0 to grant a plain one
+     *     at once, because Kafka does not answer
      */
     public PendingSubscription begin(
             Subscription wanted, long now, long timeoutMillis, PendingSubscription.Outcome outcome) {
@@ -97,24 +99,36 @@ public final class Subscriptions {
         Interests.Waiter waiter = new Interests.Waiter() {
             @Override
             public void active() {
-                storeRow(pendingSubscription);
+                if (wanted.isHidden()) {
+                    storeRow(pendingSubscription);
+                } else {
+                    ready(pendingSubscription, "");
+                }
             }
 
             @Override
             public void refused(ReasonCode reasonCode, String reason) {
-                refuse(pendingSubscription, reasonCode, reason);
+                if (wanted.isHidden()) {
+                    refuse(pendingSubscription, reasonCode, reason);
+                } else {
+                    grantInactive(pendingSubscription, reason);
+                }
             }
         };
         boolean ambiguous = isAmbiguous(wanted);
         pending.put(pendingSubscription, waiter);
-        interests.acquire(pendingSubscription.interest, wanted.constraint().canonicalText(), now, waiter);
+        interests.acquire(
+                pendingSubscription.interest, wanted.constraint().canonicalText(), now, ambiguous ? null : waiter);
         if (ambiguous) {
             refuse(
                     pendingSubscription,
                     ReasonCode.QUOTA_EXCEEDED,
                     "deliveries could not be told from those for another subscription");
-        } else {
-            rememberGroup(wanted);
+            return pendingSubscription;
+        }
+        rememberGroup(wanted);
+        if (timeoutMillis == 0 && !wanted.isHidden()) {
+            grantInactive(pendingSubscription, "Kafka does not answer");
         }
         return pendingSubscription;
     }
@@ -129,12 +143,19 @@ public final class Subscriptions {
             return false;
         }
         finish(pendingSubscription);
-        Subscription previous = table.put(pendingSubscription.wanted);
+        serve(pendingSubscription.wanted);
+        return true;
+    }
+
+    private void serve(Subscription subscription) {
+        Subscription previous = table.put(subscription);
         if (previous != null) {
             rememberGroup(previous);
             interests.release(previous.interest(edge), null);
         }
-        return true;
+        if (!subscription.isHidden()) {
+            effects.storeRow(subscription, () -> {});
+        }
     }
 
     /**
@@ -147,14 +168,11 @@ public final class Subscriptions {
         }
     }
 
-    /** A plain subscription that the broker has stored. */
+    /** Serves a plain subscription that the broker has without a SUBSCRIBE that this edge knows of. */
     public void addPlain(Subscription subscription, long now) {
+        rememberGroup(subscription);
         interests.acquire(subscription.interest(edge), "", now, null);
-        Subscription previous = table.put(subscription);
-        if (previous != null) {
-            interests.release(previous.interest(edge), null);
-        }
-        effects.storeRow(subscription, () -> {});
+        serve(subscription);
     }
 
     /**
@@ -255,7 +273,7 @@ public final class Subscriptions {
         interests.appliedMoved();
     }
 
-    /** Retries requests and refuses what has timed out. */
+    /** Retries requests, and ends the wait of what has timed out. */
     public void tick(long now) {
         interests.tick(now);
         for (PendingSubscription pendingSubscription : List.copyOf(pending.keySet())) {
@@ -263,10 +281,14 @@ public final class Subscriptions {
                 String waiting = pendingSubscription.state == State.STORING_ROW
                         ? "Kafka has not acknowledged the subscription"
                         : interests.waitingFor(pendingSubscription.interest);
-                refuse(
-                        pendingSubscription,
-                        ReasonCode.QUOTA_EXCEEDED,
-                        "neighborhood not active after " + pendingSubscription.timeout + " ms: " + waiting);
+                if (pendingSubscription.wanted.isHidden()) {
+                    refuse(
+                            pendingSubscription,
+                            ReasonCode.QUOTA_EXCEEDED,
+                            "neighborhood not active after " + pendingSubscription.timeout + " ms: " + waiting);
+                } else {
+                    grantInactive(pendingSubscription, waiting);
+                }
             }
         }
     }
@@ -384,16 +406,29 @@ public final class Subscriptions {
         pendingSubscription.state = State.STORING_ROW;
         effects.storeRow(pendingSubscription.wanted, () -> {
             if (pendingSubscription.state == State.STORING_ROW) {
-                pendingSubscription.state = State.READY;
-                pendingSubscription.outcome.ready();
+                ready(pendingSubscription, "");
             }
         });
+    }
+
+    private void grantInactive(PendingSubscription plain, String cause) {
+        if (plain.state == State.REQUESTED) {
+            interests.stopWaiting(plain.interest, pending.get(plain));
+            ready(plain, plain.wanted.filter() + " is not active yet for publications with an entity: " + cause);
+        }
+    }
+
+    private void ready(PendingSubscription pendingSubscription, String warning) {
+        if (pendingSubscription.state != State.DONE) {
+            pendingSubscription.state = State.READY;
+            pendingSubscription.outcome.ready(warning);
+        }
     }
 
     private void refuse(PendingSubscription pendingSubscription, ReasonCode reasonCode, String reason) {
         State state = pendingSubscription.state;
         Interests.Waiter waiter = finish(pendingSubscription);
-        if (state == State.STORING_ROW || state == State.READY) {
+        if (state != State.REQUESTED && pendingSubscription.wanted.isHidden()) {
             Subscription.Key key = pendingSubscription.wanted.key();
             Subscription old = table.get(key);
             if (old == null) {

@@ -6,6 +6,7 @@ import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.DropReason;
@@ -96,8 +97,8 @@ class ClientDeliveriesTest {
     }
 
     private static OutboundPublish message(int qos, long expiresAt, long offset) {
-        Subscription via =
-                Subscription.plain("c", TopicFilter.parse("a"), new Subscription.Options(1, false, false, 0, null));
+        Subscription via = Subscription.plain(
+                "c", SubscribedFilter.parse("a"), new Subscription.Options(1, false, false, 0, null));
         Publication publication = new Publication(
                 "a", "id", "p", "e", qos, false, 0L, null, null, null, null, null, List.of(), ByteBuffer.allocate(10));
         return new OutboundPublish(
@@ -586,8 +587,8 @@ class ClientDeliveriesTest {
         }
         int with = sent.size();
         deliveries.written("c", 1, sent.get(0), 0);
-        deliveries.prevented("c", sent.get(0), 0);
-        deliveries.prevented("c", sent.get(0), 0);
+        deliveries.notWritten("c", sent.get(0), DropReason.PREVENTED, 0);
+        deliveries.notWritten("c", sent.get(0), DropReason.PREVENTED, 0);
         assertThat(counted).isEqualTo(Map.of("prevented 1", 1));
         assertThat(sent).hasSize(with + 1);
     }
@@ -615,7 +616,7 @@ class ClientDeliveriesTest {
                     case 2 -> deliveries.acknowledged("c", token, now);
                     case 3 -> deliveries.rejected("c", qos, token, now);
                     case 4 -> deliveries.tick(now);
-                    case 6 -> deliveries.prevented("c", token, now);
+                    case 6 -> deliveries.notWritten("c", token, DropReason.PREVENTED, now);
                     case 7 -> deliveries.enqueued("c", token, now);
                     case 5 -> {
                         if (random.nextInt(50) == 0) {

@@ -3,7 +3,7 @@ package io.hereabouts.bridge.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
@@ -47,7 +47,7 @@ class FairSchedulerTest {
                 "a", "id", "p", "e", 1, false, 0L, null, null, null, null, null, List.of(), ByteBuffer.allocate(10));
         for (int i = 0; i < clients.size(); i++) {
             Subscription via = Subscription.plain(
-                    clients.get(i), TopicFilter.parse("a"), new Subscription.Options(1, false, false, 0, null));
+                    clients.get(i), SubscribedFilter.parse("a"), new Subscription.Options(1, false, false, 0, null));
             Recipient copy = new Recipient(clients.get(i), 1, List.of(), List.of(), via);
             deliveries.offer(
                     new OutboundPublish(

@@ -17,7 +17,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.KafkaConnection;
@@ -113,7 +113,7 @@ class DeliveriesAfterRestartTest {
 
     private Subscription connect(String client, boolean newSession, int qos) {
         Subscription plain = Subscription.plain(
-                client, TopicFilter.parse("a"), new Subscription.Options(qos, false, false, 0, null));
+                client, SubscribedFilter.parse("a"), new Subscription.Options(qos, false, false, 0, null));
         sessions.connect(client, 1);
         if (newSession) {
             sessions.end(client);

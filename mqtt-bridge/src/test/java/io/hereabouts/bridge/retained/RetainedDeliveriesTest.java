@@ -13,6 +13,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -190,7 +191,7 @@ class RetainedDeliveriesTest {
     void shouldSetRetainOnWhatComesAsPublishedOnlyWhereThatIsAskedFor() {
         for (boolean asPublished : List.of(true, false)) {
             Subscription via = Subscription.plain(
-                    "c", TopicFilter.parse("a"), new Subscription.Options(1, false, asPublished, 0, null));
+                    "c", SubscribedFilter.parse("a"), new Subscription.Options(1, false, asPublished, 0, null));
             OutboundPublish message = new OutboundPublish(
                     new Recipient("c", 1, List.of(), List.of(), via),
                     "e",

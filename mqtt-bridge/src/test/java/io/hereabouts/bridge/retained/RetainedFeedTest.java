@@ -9,6 +9,7 @@ import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +22,7 @@ class RetainedFeedTest {
     private static final long GRACE = 1_000;
     private static final NeighborhoodId HERE = NeighborhoodId.of("1".repeat(32));
     private static final Subscription S = subscription("s", "a/+");
-    private static final Subscription PLAIN = Subscription.plain("p", TopicFilter.parse("#"), options());
+    private static final Subscription PLAIN = Subscription.plain("p", SubscribedFilter.parse("#"), options());
 
     private final RetainedTable table = new RetainedTable(1_000_000);
     private final Map<NeighborhoodId, Set<String>> members = new HashMap<>(Map.of(HERE, Set.of("in")));

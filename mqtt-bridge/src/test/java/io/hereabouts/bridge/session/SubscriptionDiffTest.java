@@ -9,6 +9,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ class SubscriptionDiffTest {
             ShareName.NONE,
             new Constraint.Neighborhood("home", NeighborhoodId.of("a".repeat(32)), "{}"),
             OPTIONS);
-    private static final Subscription PLAIN = Subscription.plain("c", TopicFilter.parse("t/#"), OPTIONS);
+    private static final Subscription PLAIN = Subscription.plain("c", SubscribedFilter.parse("t/#"), OPTIONS);
 
     private final SubscriptionTable table = new SubscriptionTable();
     private final List<String> told = new ArrayList<>();
@@ -88,8 +89,17 @@ class SubscriptionDiffTest {
                 at("$hereabouts/neighborhoods/#"),
                 at(HiddenTopics.aclDigest("abc")),
                 at("$SYS/#"),
-                at("$share/g/t"));
+                at("$share/g/$SYS/#"));
         assertThat(repaired).isEmpty();
+    }
+
+    @Test
+    void shouldServeASharedSubscriptionThatOnlyTheBrokerHas() {
+        Subscription member = Subscription.plain("c", SubscribedFilter.parse("$share/g/t"), OPTIONS);
+        atRest(at("$share/g/t"));
+        table.put(member);
+        atRest(at("$share/g/t"));
+        assertThat(repaired).containsExactly("serve " + member);
     }
 
     @Test

@@ -21,7 +21,7 @@ public final class NoEffects implements Subscriptions.Effects {
     public static Runnable begin(Subscriptions subscriptions, Subscription wanted) {
         PendingSubscription pending = subscriptions.begin(wanted, 0, 1_000, new PendingSubscription.Outcome() {
             @Override
-            public void ready() {}
+            public void ready(String warning) {}
 
             @Override
             public void refused(ReasonCode code, String reason) {}

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 
 /** Subscriptions of clients that differ in little. */
@@ -21,7 +22,7 @@ final class SampleSubscriptions {
 
     static Subscription plain(String client, String filter) {
         return Subscription.plain(
-                client, TopicFilter.parse(filter), new Subscription.Options(1, false, false, 0, null));
+                client, SubscribedFilter.parse(filter), new Subscription.Options(1, false, false, 0, null));
     }
 
     static Subscription shared(String client, String share, String id) {

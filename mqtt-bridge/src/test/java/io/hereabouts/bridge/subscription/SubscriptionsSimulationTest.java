@@ -70,7 +70,7 @@ class SubscriptionsSimulationTest {
                             TIMEOUT,
                             new PendingSubscription.Outcome() {
                                 @Override
-                                public void ready() {}
+                                public void ready(String warning) {}
 
                                 @Override
                                 public void refused(ReasonCode reasonCode, String reason) {}

@@ -23,8 +23,8 @@ class SubscriptionsTest {
     private PendingSubscription begin(Subscription wanted, long now) {
         return subscriptions.begin(wanted, now, TIMEOUT, new PendingSubscription.Outcome() {
             @Override
-            public void ready() {
-                log.add("ready " + wanted.client());
+            public void ready(String warning) {
+                log.add(("ready " + wanted.client() + " " + warning).strip());
             }
 
             @Override
@@ -60,6 +60,35 @@ class SubscriptionsTest {
         assertThat(log).endsWith("ready c");
         subscriptions.commit(subscribing);
         assertThat(subscriptions.table().size()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldGrantAPlainSubscriptionWhenItIsActiveAndStoreItsRowAfterwards() {
+        PendingSubscription subscribing = begin(plain("c", "a"), 0);
+        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        assertThat(log).hasSize(1);
+
+        subscriptions.applied(1, 0, 1, 10);
+        subscriptions.appliedMoved();
+        assertThat(log).hasSize(2).endsWith("ready c");
+        subscriptions.commit(subscribing);
+        assertThat(log).last().asString().startsWith("row c");
+
+        begin(plain("d", "a"), 0);
+        assertThat(log).as("the interest is active already").hasSize(4).endsWith("ready d");
+    }
+
+    @Test
+    void shouldGrantAPlainSubscriptionOnceThatIsNotActiveInTime() {
+        PendingSubscription subscribing = begin(plain("c", "a"), 0);
+        subscriptions.tick(TIMEOUT);
+        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
+
+        assertThat(log)
+                .filteredOn(line -> line.startsWith("ready"))
+                .containsExactly(
+                        "ready c a is not active yet for publications with an entity: the resolver has not answered");
+        assertThat(subscriptions.commit(subscribing)).isTrue();
     }
 
     @Test

@@ -14,7 +14,7 @@ public enum DropReason {
     NOT_BRIDGED,
     /** The client's queue at the edge is full. */
     CLIENT_QUEUE_FULL,
-    /** The broker's own queue was full. */
+    /** The broker has discarded it, because its own queue or the client's socket was full. */
     BROKER_QUEUE,
     /** QoS 0 for a client that is not connected. */
     OFFLINE,

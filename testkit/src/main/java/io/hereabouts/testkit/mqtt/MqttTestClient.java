@@ -163,8 +163,7 @@ public final class MqttTestClient implements AutoCloseable {
     /** Subscribes with a neighborhood, whose descriptor may have several lines. */
     public CompletableFuture<Ack> subscribeAsync(
             String topicFilter, int qos, String descriptor, String neighborhoodId) {
-        return sendSubscribe(
-                topicFilter, qos, "neighborhood", descriptor.replace('\n', ' '), "neighborhood-id", neighborhoodId);
+        return sendSubscribe(topicFilter, qos, "neighborhood", descriptor, "neighborhood-id", neighborhoodId);
     }
 
     private CompletableFuture<Ack> sendSubscribe(String topicFilter, int qos, String... userProperties) {

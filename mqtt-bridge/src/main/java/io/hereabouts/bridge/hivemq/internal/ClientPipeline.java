@@ -1,9 +1,9 @@
 package io.hereabouts.bridge.hivemq.internal;
 
 import com.hivemq.bootstrap.netty.ChannelHandlerNames;
+import com.hivemq.codec.decoder.MQTTMessageDecoder;
 import com.hivemq.extension.sdk.api.client.parameter.ConnectionInformation;
 import com.hivemq.extension.sdk.api.packets.disconnect.DisconnectPacket;
-import com.hivemq.extensions.client.parameter.ConnectionAttributeStoreImpl;
 import com.hivemq.mqtt.message.pubcomp.PUBCOMP;
 import com.hivemq.mqtt.message.pubrel.PUBREL;
 import io.netty.channel.Channel;
@@ -11,9 +11,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
-import java.lang.reflect.Field;
 import java.time.Clock;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -33,13 +33,7 @@ public final class ClientPipeline {
 
     /** The pipeline of a connection. */
     public static ClientPipeline of(ConnectionInformation connection) {
-        try {
-            Field channel = ConnectionAttributeStoreImpl.class.getDeclaredField("channel");
-            channel.setAccessible(true);
-            return new ClientPipeline((Channel) channel.get(connection.getConnectionAttributeStore()));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Cannot access HiveMQ's pipeline: " + e, e);
-        }
+        return new ClientPipeline((Channel) Fields.get(connection.getConnectionAttributeStore(), "channel"));
     }
 
     /**
@@ -52,6 +46,11 @@ public final class ClientPipeline {
                 .addAfter(DELIVERIES, "hereabouts-qos-2", new Qos2Handler())
                 .addAfter(
                         ChannelHandlerNames.MESSAGE_EXPIRY_HANDLER, "hereabouts-expired", new ExpiredHandler(events)));
+    }
+
+    /** See {@link LineBreakDecoder}. */
+    public void acceptLineBreaksInSubscribe() {
+        Optional.ofNullable(channel.pipeline().get(MQTTMessageDecoder.class)).ifPresent(LineBreakDecoder::install);
     }
 
     /** Passes the client's DISCONNECT to the listener as soon as it is read, ahead of HiveMQ's interceptors. */

@@ -14,11 +14,9 @@ import com.hivemq.mqtt.message.mqtt5.MqttUserProperty;
 import com.hivemq.mqtt.message.publish.PUBLISH;
 import com.hivemq.mqtt.message.publish.PUBLISHFactory;
 import com.hivemq.mqtt.services.PublishDistributor;
-import com.hivemq.mqtt.services.PublishDistributorImpl;
 import com.hivemq.persistence.clientqueue.ClientQueuePersistence;
 import io.hereabouts.bridge.delivery.OutboundPublish;
 import io.hereabouts.schemas.avro.Publication;
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -32,6 +30,12 @@ import org.jspecify.annotations.Nullable;
  * (docs/design/bridge-throughput.md). Thread-safe.
  */
 public final class ClientQueues {
+
+    /** Notified, on any of HiveMQ's threads, of each message that does not fit into a queue or a socket. */
+    public interface Discards {
+        /** @param receiver a client id or a shared subscription */
+        void discarded(String receiver, int qos, String reason);
+    }
 
     /** What the copies of a publication have in common, its payload above all. */
     private record Shared(Publication publication, PUBLISH message) {
@@ -63,20 +67,20 @@ public final class ClientQueues {
         try {
             Method message = PublishServiceImpl.class.getDeclaredMethod("publishToPUBLISH", PublishImpl.class);
             message.setAccessible(true);
-            PublishDistributor distributor =
-                    (PublishDistributor) field(PublishServiceImpl.class, "publishDistributor", service);
-            ClientQueuePersistence store =
-                    (ClientQueuePersistence) field(PublishDistributorImpl.class, "clientQueuePersistence", distributor);
+            PublishDistributor distributor = (PublishDistributor) Fields.get(service, "publishDistributor");
+            ClientQueuePersistence store = (ClientQueuePersistence) Fields.get(distributor, "clientQueuePersistence");
             return new ClientQueues(service, message, distributor, store);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("Cannot access HiveMQ's client queues: " + e, e);
         }
     }
 
-    private static Object field(Class<?> type, String name, Object of) throws ReflectiveOperationException {
-        Field field = type.getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(of);
+    /** Reports what HiveMQ discards, until the result is closed. */
+    public AutoCloseable watch(Discards listener) {
+        Object service = Fields.get(store, "localPersistence", "messageDroppedService");
+        Object original = Fields.get(service, "eventLog");
+        Fields.set(service, "eventLog", new DiscardLog(listener));
+        return () -> Fields.set(service, "eventLog", original);
     }
 
     private PUBLISH message(Publish publish) {

@@ -14,6 +14,9 @@ public interface DeliveryEvents {
     /** A message that was reported as written is not, because another extension has prevented it. */
     void prevented(int packetId);
 
+    /** A message, the edge's or not, is not written because it exceeds the client's Maximum Packet Size. */
+    void tooLarge(int packetId, int qos);
+
     /** A message that the broker had for the client expired before it was written, or before it was written again. */
     void expired(long token, int qos);
 

@@ -117,11 +117,17 @@ final class DeliveryHandler extends ChannelDuplexHandler {
         ctx.fireChannelRead(message);
     }
 
-    /** HiveMQ fires this event for a message that an interceptor of another extension keeps from its client. */
+    /** HiveMQ fires this event for a message that is too large, or that another extension keeps from its client. */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof PublishDroppedEvent dropped) {
-            events.prevented(dropped.getMessage().getPacketIdentifier());
+            PUBLISH publish = dropped.getMessage();
+            // the encoder has tried to make it fit
+            if (publish.getOmittedProperties() > 0) {
+                events.tooLarge(publish.getPacketIdentifier(), publish.getQoS().getQosNumber());
+            } else {
+                events.prevented(publish.getPacketIdentifier());
+            }
         }
         ctx.fireUserEventTriggered(event);
     }

@@ -49,6 +49,11 @@ class DeliveryHandlerTest {
                         }
 
                         @Override
+                        public void tooLarge(int packetId, int qos) {
+                            told.add("too large " + packetId);
+                        }
+
+                        @Override
                         public void expired(long token, int qos) {
                             told.add("expired " + token + " qos " + qos);
                         }

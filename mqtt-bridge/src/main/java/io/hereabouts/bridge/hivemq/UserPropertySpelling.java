@@ -1,0 +1,32 @@
+package io.hereabouts.bridge.hivemq;
+
+import com.hivemq.extension.sdk.api.packets.general.UserProperties;
+import com.hivemq.extension.sdk.api.packets.general.UserProperty;
+import io.hereabouts.model.text.Spelling;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds user properties of a SUBSCRIBE or UNSUBSCRIBE whose names are nearly the edge's own. If they were ignored like
+ * others, the client would get, or give up, more than it asked for. Stateless.
+ */
+final class UserPropertySpelling {
+
+    private static final List<String> NAMES =
+            List.of(UserPropertyNames.DEFAULT.neighborhood(), UserPropertyNames.DEFAULT.neighborhoodId());
+    private static final int MAX_EDITS = 2;
+
+    private UserPropertySpelling() {}
+
+    /** A reason string about the first misspelt name; empty if there is none. */
+    static Optional<String> check(UserProperties properties) {
+        return properties.asList().stream()
+                .map(UserProperty::getName)
+                .filter(name -> !NAMES.contains(name))
+                .flatMap(name -> Spelling.nearest(name, NAMES, MAX_EDITS)
+                        .map(meant -> "unknown user property " + name + ", expected " + meant)
+                        .stream())
+                .findFirst();
+    }
+}

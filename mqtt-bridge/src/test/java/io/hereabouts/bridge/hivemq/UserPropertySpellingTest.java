@@ -1,0 +1,39 @@
+package io.hereabouts.bridge.hivemq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import com.hivemq.extensions.packets.general.UserPropertiesImpl;
+import com.hivemq.mqtt.message.mqtt5.MqttUserProperty;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UserPropertySpellingTest {
+
+    private static Optional<String> check(String name) {
+        return UserPropertySpelling.check(UserPropertiesImpl.of(
+                ImmutableList.of(new MqttUserProperty("k", "v"), new MqttUserProperty(name, "v"))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "neighbourhood, neighborhood",
+        "NEIGHBORHOOD, neighborhood",
+        "Neighbourhoods, neighborhood",
+        "neigborhood, neighborhood",
+        "neighbourhood-id, neighborhood-id",
+        "neighbourhood_id, neighborhood-id",
+        "neighborhoodId, neighborhood-id"
+    })
+    void shouldNameTheRightSpelling(String name, String expected) {
+        assertThat(check(name)).contains("unknown user property " + name + ", expected " + expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"neighborhood", "neighborhood-id", "neighbor", "neighborhood-owner", "traceparent", ""})
+    void shouldLeaveOtherNamesAlone(String name) {
+        assertThat(check(name)).isEmpty();
+    }
+}
