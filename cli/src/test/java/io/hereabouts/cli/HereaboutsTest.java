@@ -70,7 +70,7 @@ class HereaboutsTest {
                 "world import --sql SELECT --from-url mysql://x|--from-url is 'mysql://x', expected jdbc:postgresql://",
                 "world import --sql ; --from-url jdbc:postgresql://x/y|--sql: the query is empty",
                 "world import x --category a --delete-missing|--delete-missing needs --yes where nobody can be asked",
-                "world delete|Missing required parameter: 'ID",
+                "world delete|expected ids, --category or --all",
                 "'world delete '|entity id is empty",
                 "world export --format shape|--format is 'shape', expected geojson or geojson-seq",
                 "world export --category /|--category: ",
@@ -186,6 +186,51 @@ class HereaboutsTest {
             assertThat(process.awaitExit(Duration.ofMinutes(2))).isZero();
             assertThat(process.output()).contains("1  stra\u00dfe");
         }
+    }
+
+    @Test
+    void shouldNameTheFormatAndWhatToInstallWithoutGdal(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("roads.gpkg"), "SQLite format 3");
+        try (ChildProcess process = Jvm.of("import", Hereabouts.class)
+                .wrapper(List.of("env", "PATH=" + directory))
+                .arguments("world", "import", "--dry-run", "--category=k", file)
+                .start()) {
+            assertThat(process.awaitExit(Duration.ofMinutes(2))).isEqualTo(2);
+            assertThat(process.output().lines())
+                    .singleElement()
+                    .asString()
+                    .contains("roads.gpkg is a GeoPackage", "ogr2ogr", "apt install gdal-bin");
+        }
+    }
+
+    @Test
+    void shouldNumberFeaturesWithoutIds(@TempDir Path directory) throws Exception {
+        String file = Files.writeString(directory.resolve("poles.csv"), "lon,lat\n1,2\n1,92\n3,4\n")
+                .toString();
+        String[] validate = {"world", "validate", "--lon=lon", "--lat=lat", file};
+
+        assertThat(CommandResult.of(validate).err()).contains("no id", "--number-ids");
+        CommandResult numbered = CommandResult.of(validate, "--number-ids", "--id-prefix=pole/");
+        assertThat(numbered.out()).as(numbered.err()).contains("2 good, 1 bad");
+        assertThat(numbered.err()).contains("line 3, pole/2: ");
+        assertThat(CommandResult.of(validate, "--number-ids").err()).contains("need a prefix");
+        assertThat(CommandResult.of(validate, "--number-ids", "--id-prefix=p/", "--id=lon")
+                        .err())
+                .contains("not both");
+        assertThat(CommandResult.of(validate, file, "--number-ids", "--id-prefix=p/")
+                        .err())
+                .contains("--number-ids takes one file");
+    }
+
+    @Test
+    void shouldSayWhichOptionsAFormatTakes(@TempDir Path directory) throws Exception {
+        String csv = Files.writeString(directory.resolve("a.csv"), "x,y\n1,2\n").toString();
+        String json = Files.writeString(directory.resolve("a.json"), "{\"features\": []}")
+                .toString();
+
+        assertThat(run("world", "validate", csv)).isEqualTo(2);
+        assertThat(run("world", "validate", json, "--layer=a")).isEqualTo(2);
+        assertThat(err.toString()).contains("a.csv is CSV; name its columns with --lon", "a.json has no layers");
     }
 
     @Test

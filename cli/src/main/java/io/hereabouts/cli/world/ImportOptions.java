@@ -29,8 +29,14 @@ final class ImportOptions {
     @Parameters(
             arity = "0..*",
             paramLabel = "FILE",
-            description = "OSM PBF, or GeoJSON, GeoJSON-seq or CSV (with --lon and --lat, or --wkt), plain or .gz")
+            description = {
+                "GeoJSON, GeoJSON-seq, OSM PBF or XML, or CSV (with --lon and --lat, or --wkt), plain or .gz;",
+                "with GDAL installed also Shapefile, GeoPackage, KML and every other vector format"
+            })
     private List<Path> files = List.of();
+
+    @Option(names = "--layer", paramLabel = "NAME", description = "the layer to read, if the file has several")
+    private @Nullable String layer;
 
     @Option(
             names = "--manifest",
@@ -47,6 +53,9 @@ final class ImportOptions {
     @Option(names = "--id-prefix", paramLabel = "TEXT", description = "put before each id, e.g. district/")
     private String idPrefix = "";
 
+    @Option(names = "--number-ids", description = "use each feature's number in its file as id; needs --id-prefix")
+    private boolean numberIds;
+
     @Option(names = "--category", paramLabel = "PATH", description = "category of all entities")
     private @Nullable String category;
 
@@ -59,7 +68,7 @@ final class ImportOptions {
     @Option(names = "--category-under", paramLabel = "PATH", description = "put the property's category below this one")
     private String categoryUnder = "";
 
-    @Option(names = "--osm", description = "categories by OpenStreetMap tags; the default for PBF")
+    @Option(names = "--osm", description = "categories by OpenStreetMap tags; the default for OSM files")
     private boolean osm;
 
     @Option(
@@ -120,15 +129,22 @@ final class ImportOptions {
                 refuseRules();
                 return WorldManifest.parse(Files.readString(manifest), manifest.resolveSibling(""));
             }
+            if (numberIds && files.size() > 1) {
+                throw new InputException("--number-ids takes one file; a manifest can give each file its own prefix");
+            }
+            if (layer != null && query.isGiven()) {
+                throw new InputException("--layer has no effect with --sql");
+            }
             CsvLayout layout = csv.layout();
             CategoryRule categories = categories(layout);
-            ImportRules rules = new ImportRules(new IdRule(id, idPrefix), categories, duplicateIds.rule, repair);
+            ImportRules rules =
+                    new ImportRules(new IdRule(id, idPrefix, numberIds), categories, duplicateIds.rule, repair);
             if (query.isGiven()) {
                 return List.of(query.query(rules));
             }
             List<WorldFile> worldFiles = new ArrayList<>();
             for (Path file : files) {
-                worldFiles.add(FileFormats.of(file, layout, rules));
+                worldFiles.add(FileFormats.of(file, layout, layer, rules));
             }
             return worldFiles;
         } catch (IOException e) {

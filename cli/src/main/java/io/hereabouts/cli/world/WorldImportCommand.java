@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
         name = "import",
         mixinStandardHelpOptions = true,
         description = {
-            "Reads entities from OSM PBF, GeoJSON, GeoJSON-seq or CSV, a manifest that names several files, or a query.",
+            "Reads entities from files, a manifest that names several files, or a query.",
             "A feature that is wrong is reported and counted, the rest is imported. Entities that exist are replaced."
         })
 final class WorldImportCommand implements Callable<Integer> {

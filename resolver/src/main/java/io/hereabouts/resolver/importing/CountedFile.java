@@ -10,14 +10,15 @@ import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 
 /** The bytes of a file, unzipped if they are gzip; reports how many were read from the disk. */
-final class CountedFile {
+public final class CountedFile {
 
     private final ReadProgress progress;
     private final long total;
     private final InputStream content;
     private long read;
 
-    CountedFile(Path file, ReadProgress progress) throws IOException {
+    /** @throws IOException if there is no such file or it cannot be read */
+    public CountedFile(Path file, ReadProgress progress) throws IOException {
         this.progress = progress;
         if (!Files.isRegularFile(file)) {
             throw new NoSuchFileException(file.toString(), null, "no such file");
@@ -40,7 +41,8 @@ final class CountedFile {
         return gzip;
     }
 
-    InputStream content() {
+    /** Supports {@code mark}; the caller closes it. */
+    public InputStream content() {
         return content;
     }
 

@@ -23,12 +23,14 @@ public final class FeatureReader implements Closeable {
     private final ImportRules rules;
     private final IdHashSet seen = new IdHashSet();
     private final boolean idsAreUnique;
+    private long count;
 
     /** Reads what the source gives, by these rules. */
     public FeatureReader(RawFeature.Source source, ImportRules rules) {
         this.source = source;
         this.rules = rules;
-        this.idsAreUnique = source.hasUniqueIds() && rules.ids().property() == null;
+        this.idsAreUnique =
+                rules.ids().numbered() || (source.hasUniqueIds() && rules.ids().takesFeatureId());
     }
 
     /**
@@ -43,7 +45,7 @@ public final class FeatureReader implements Closeable {
     }
 
     private Feature toFeature(RawFeature raw) {
-        String id = rules.ids().apply(raw.id(), raw.properties());
+        String id = rules.ids().apply(++count, raw.id(), raw.properties());
         RawFeature.Problem problem = raw.problem();
         if (problem != null && problem.kind() == RawFeature.Kind.LEFT_OUT) {
             return new Feature.Skipped(raw.position(), id, problem.reason());
@@ -55,7 +57,7 @@ public final class FeatureReader implements Closeable {
             return new Feature.Bad(raw.position(), id, incomplete, reason);
         }
         if (id == null) {
-            return bad(raw, null, "no id: " + rules.ids().wanted() + " is missing or empty");
+            return bad(raw, null, "no id: " + rules.ids().whyNone());
         }
         try {
             return toFeature(raw, id, geometry);

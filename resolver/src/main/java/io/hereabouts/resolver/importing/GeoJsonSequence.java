@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * GeoJSON Features one after the other, plain or gzipped: a GeoJSON text sequence (RFC 8142), in which each begins with
- * the control character RS, or one Feature a line. A malformed one is a bad feature, and the next is read.
+ * the control character RS, or one Feature a line. A malformed one is a bad feature, and the next is read. Without RS,
+ * Features may span lines if the first does; then a malformed one ends the reading.
  *
  * @param file where it is
  * @param rules how its features become entities
@@ -72,7 +74,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements WorldFile
                 }
             }
             return false;
-        } catch (JsonProcessingException e) {
+        } catch (JsonProcessingException | CharConversionException e) {
             return false;
         }
     }
@@ -89,7 +91,21 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements WorldFile
 
     @Override
     public FeatureReader open(ReadProgress progress) throws IOException {
-        return new FeatureReader(new Records(new CountedFile(file, progress).content()), rules);
+        boolean prettyPrinted = isPrettyPrinted();
+        InputStream in = new CountedFile(file, progress).content();
+        return new FeatureReader(prettyPrinted ? GeoJsonStream.ofFeatures(file, in) : new Records(in), rules);
+    }
+
+    /** True if the file begins with a well-formed JSON value that spans lines. */
+    private boolean isPrettyPrinted() throws IOException {
+        try (InputStream in = new CountedFile(file, ReadProgress.NONE).content();
+                JsonParser parser = JSON.createParser(in)) {
+            parser.nextToken();
+            int firstLine = parser.currentTokenLocation().getLineNr();
+            return parser.skipChildren().currentTokenLocation().getLineNr() > firstLine;
+        } catch (JsonProcessingException e) {
+            return false;
+        }
     }
 
     /** Cuts the file into records; one at a time is in memory. */

@@ -10,8 +10,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param property the property or column, or null for the feature's own id
  * @param prefix put before it, such as {@code district/}; may be empty
+ * @param numbered true if the id is the feature's number in its file, from 1; needs a prefix and no property
  */
-public record IdRule(@Nullable String property, String prefix) {
+public record IdRule(@Nullable String property, String prefix, boolean numbered) {
+
+    public IdRule {
+        if (numbered && property != null) {
+            throw new IllegalArgumentException("ids are numbered or come from a property, not both");
+        }
+        if (numbered && prefix.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "numbered ids need a prefix (--id-prefix), or the entities of two files would replace each other");
+        }
+    }
+
+    /** Not numbered. */
+    public IdRule(@Nullable String property, String prefix) {
+        this(property, prefix, false);
+    }
 
     /** The {@code id} member of a GeoJSON Feature. */
     public static IdRule ofFeature() {
@@ -25,12 +41,20 @@ public record IdRule(@Nullable String property, String prefix) {
 
     /** The same id with something put before it. */
     public IdRule withPrefix(String before) {
-        return new IdRule(property, before);
+        return new IdRule(property, before, numbered);
+    }
+
+    /** True if the id is the one that the format gives the feature. */
+    public boolean takesFeatureId() {
+        return property == null && !numbered;
     }
 
     /** The id, or null if the feature has none. */
     @Nullable
-    String apply(@Nullable String featureId, Map<String, String> properties) {
+    String apply(long number, @Nullable String featureId, Map<String, String> properties) {
+        if (numbered) {
+            return prefix + number;
+        }
         String id = property == null ? featureId : properties.get(property);
         return id == null || id.isEmpty() ? null : prefix + id;
     }
@@ -50,8 +74,10 @@ public record IdRule(@Nullable String property, String prefix) {
         return prefix.isEmpty() ? List.of() : List.of(prefix);
     }
 
-    /** What the rule looks for, for messages. */
-    String wanted() {
-        return property == null ? "member 'id'" : "property '" + property + "'";
+    /** Why a feature has no id, for messages. */
+    String whyNone() {
+        return property == null
+                ? "the feature has none; use --id PROPERTY or --number-ids"
+                : "property '" + property + "' is missing or empty";
     }
 }

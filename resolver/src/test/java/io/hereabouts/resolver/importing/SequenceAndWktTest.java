@@ -64,6 +64,35 @@ final class SequenceAndWktTest {
     }
 
     @Test
+    void shouldReadPrettyPrintedFeatures() throws Exception {
+        String feature =
+                """
+                {"type": "Feature",
+                  "id": "%s",
+                  "properties": {"is": "k"},
+                  "geometry": {"type": "Point", "coordinates": [1, 2]}
+                }
+                """;
+
+        ReadFile one = read(feature.formatted("a"));
+        assertThat(one.problems()).isEmpty();
+        assertThat(one.ids()).containsExactly("a");
+        // as from jq '.features[]'
+        assertThat(read(feature.formatted("a") + feature.formatted("b")).ids()).containsExactly("a", "b");
+    }
+
+    @Test
+    void shouldReadOnAfterAFirstLineThatBreaksOff() throws Exception {
+        ReadFile read = read(
+                """
+                {"type":"Feature","id":"cut","geometry":
+                {"type":"Feature","id":"a","properties":{"is":"k"},"geometry":{"type":"Point","coordinates":[1,2]}}
+                """);
+
+        assertThat(read.ids()).containsExactly("a");
+    }
+
+    @Test
     void shouldReadGzippedSequences() throws Exception {
         Path file = directory.resolve("seq.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {

@@ -58,7 +58,7 @@ final class WorldFilesTest {
                         "feature 2 (line 3, column 1) self Self-intersection at 1.0 1.0",
                         "feature 3 (line 5, column 1) open ring is not closed, it begins at 0.0 0.0",
                         "feature 4 (line 7, column 1) nowhere geometry is null",
-                        "feature 5 (line 8, column 1) null no id: member 'id' is missing or empty",
+                        "feature 5 (line 8, column 1) null no id: the feature has none; use --id PROPERTY or --number-ids",
                         "feature 6 (line 9, column 1) planet coordinate 181.0 1.0 is outside lon -180..180, lat -90..90",
                         "feature 7 (line 10, column 1) text expected a position [lon, lat], found [\"1\",\"1\"]",
                         "feature 8 (line 11, column 1) empty geometry is EMPTY");
@@ -288,6 +288,20 @@ final class WorldFilesTest {
         assertThatThrownBy(() -> WorldManifest.parse(text, directory))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(problem);
+    }
+
+    @Test
+    void shouldNumberEachFileOfAManifestUnderItsOwnPrefix() throws Exception {
+        geoJson(FEATURE_ID, collection(feature("\"id\":null") + "," + feature("\"id\":1")));
+        String entry =
+                """
+                {"file": "town.geojson", "id": {"number": true, "prefix": "p/"}, "category": {"constant": "k"}}""";
+
+        List<WorldFile> files = WorldManifest.parse("{\"files\": [" + entry + "]}", directory);
+
+        assertThat(ReadFile.of(files.get(0)).ids()).containsExactly("p/1", "p/2");
+        assertThatThrownBy(() -> WorldManifest.parse("{\"files\": [" + entry + "," + entry + "]}", directory))
+                .hasMessage("$.files[1].id.prefix: an earlier file is numbered under 'p/' too");
     }
 
     private GeoJsonFile geoJson(ImportRules rules, String text) throws IOException {

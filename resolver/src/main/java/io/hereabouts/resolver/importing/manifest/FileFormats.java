@@ -2,12 +2,15 @@ package io.hereabouts.resolver.importing.manifest;
 
 import io.hereabouts.resolver.importing.CsvFile;
 import io.hereabouts.resolver.importing.CsvLayout;
+import io.hereabouts.resolver.importing.GdalFile;
 import io.hereabouts.resolver.importing.GeoJsonFile;
 import io.hereabouts.resolver.importing.GeoJsonSequence;
 import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.WorldFile;
 import io.hereabouts.resolver.importing.osm.OsmPbfFile;
+import io.hereabouts.resolver.importing.osm.OsmXmlFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -18,22 +21,54 @@ public final class FileFormats {
 
     /** True if the features' properties are OpenStreetMap tags, so that categories need not be given. */
     public static boolean isOsm(Path file) throws IOException {
-        return OsmPbfFile.isPbf(file);
+        return OsmPbfFile.isPbf(file) || OsmXmlFile.isOsmXml(file);
+    }
+
+    /** As {@link #of(Path, CsvLayout, String, ImportRules)}, without a layer. */
+    public static WorldFile of(Path file, @Nullable CsvLayout csv, ImportRules rules) throws IOException {
+        return of(file, csv, null, rules);
     }
 
     /**
-     * The file in its format.
+     * The file in its format. One that needs GDAL is read to its end now, see {@link GdalFile#checked}.
      *
      * @param csv its layout if it is CSV, else null: nothing tells CSV from other text
-     * @throws IOException if it is there and cannot be read
+     * @param layer the layer to read, or null if there is only one
+     * @throws IOException if it is there and cannot be read, or not with this layer; the message names it
      */
-    public static WorldFile of(Path file, @Nullable CsvLayout csv, ImportRules rules) throws IOException {
+    public static WorldFile of(Path file, @Nullable CsvLayout csv, @Nullable String layer, ImportRules rules)
+            throws IOException {
+        WorldFile builtIn = builtIn(file, csv, rules);
+        if (builtIn == null) {
+            return GdalFile.checked(file, layer, rules);
+        }
+        if (layer != null) {
+            throw new IOException(file + (Files.exists(file) ? " has no layers" : ": no such file"));
+        }
+        return builtIn;
+    }
+
+    private static @Nullable WorldFile builtIn(Path file, @Nullable CsvLayout csv, ImportRules rules)
+            throws IOException {
         if (csv != null) {
             return new CsvFile(file, csv, rules);
         }
         if (OsmPbfFile.isPbf(file)) {
             return new OsmPbfFile(file, rules);
         }
-        return GeoJsonSequence.isSequence(file) ? new GeoJsonSequence(file, rules) : new GeoJsonFile(file, rules);
+        if (OsmXmlFile.isOsmXml(file)) {
+            return new OsmXmlFile(file, rules);
+        }
+        if (GeoJsonSequence.isSequence(file)) {
+            return new GeoJsonSequence(file, rules);
+        }
+        if (!GeoJsonFile.isSomethingElse(file)) {
+            return new GeoJsonFile(file, rules);
+        }
+        if (file.toString().matches("(?i).*\\.[ct]sv(\\.gz)?")) {
+            throw new IOException(
+                    file + " is CSV; name its columns with --lon and --lat or --wkt, or 'csv' in a manifest");
+        }
+        return null;
     }
 }

@@ -18,8 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  *   {"file": "districts.geojson.gz",                         relative to the manifest's directory
  *    "id": {"property": "key", "prefix": "district/"},       absent: the Feature's own id
  *    "category": {"constant": "zone/district"}},             or {"property": …, "under": …}, {"osm": true}, {"osmMapping": FILE};
- *                                                           absent: {"osm": true}, if the file is PBF
+ *                                                           absent: {"osm": true}, if the file is OpenStreetMap
+ *   {"file": "city.gpkg", "layer": "trees",                 a format that GDAL reads
+ *    "id": {"number": true, "prefix": "tree/"},             numbered from 1
+ *    "category": {"constant": "tree"}},
  *   {"file": "detectors.csv",
  *    "csv": {"lon": "x", "lat": "y", "separator": ";",       present: the file is CSV; a "wkt" column instead of lon and lat
  *            "decimalComma": true, "encoding": "ISO-8859-1", "multiline": true},
@@ -70,11 +75,17 @@ public final class WorldManifest {
             throw new IllegalArgumentException("$.files: expected at least one file");
         }
         List<WorldFile> files = new ArrayList<>();
+        Set<String> numberedPrefixes = new HashSet<>();
         for (int i = 0; i < manifest.files.size(); i++) {
             if (manifest.files.get(i) == null) {
                 throw new IllegalArgumentException("$.files[" + i + "]: expected an object, found null");
             }
             try {
+                Id id = manifest.files.get(i).id;
+                if (id != null && id.number && !numberedPrefixes.add(orEmpty(id.prefix))) {
+                    throw new IllegalArgumentException(
+                            "id.prefix: an earlier file is numbered under '" + id.prefix + "' too");
+                }
                 files.add(manifest.files.get(i).toFile(directory));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("$.files[" + i + "]." + e.getMessage(), e);
@@ -88,6 +99,7 @@ public final class WorldManifest {
     private record Entry(
             @Nullable String file,
             @Nullable Csv csv,
+            @Nullable String layer,
             @Nullable Id id,
             @Nullable Categories category,
             @Nullable String duplicateIds,
@@ -100,13 +112,13 @@ public final class WorldManifest {
             Path path = directory.resolve(file);
             try {
                 ImportRules rules = new ImportRules(
-                        id == null ? IdRule.ofFeature() : new IdRule(id.property, orEmpty(id.prefix)),
+                        id == null ? IdRule.ofFeature() : id.toRule(),
                         categories(path, directory),
                         duplicate(duplicateIds == null ? "last" : duplicateIds),
                         repair);
-                return FileFormats.of(path, csv == null ? null : csv.toLayout(), rules);
+                return FileFormats.of(path, csv == null ? null : csv.toLayout(), layer, rules);
             } catch (IOException e) {
-                throw new IllegalArgumentException("file: " + path + " cannot be read: " + e.getMessage(), e);
+                throw new IllegalArgumentException("file: cannot be read: " + e.getMessage(), e);
             }
         }
 
@@ -131,7 +143,16 @@ public final class WorldManifest {
         }
     }
 
-    private record Id(@Nullable String property, @Nullable String prefix) {}
+    private record Id(@Nullable String property, @Nullable String prefix, boolean number) {
+
+        IdRule toRule() {
+            try {
+                return new IdRule(property, orEmpty(prefix), number);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("id: " + e.getMessage(), e);
+            }
+        }
+    }
 
     private record Categories(
             @Nullable String constant,

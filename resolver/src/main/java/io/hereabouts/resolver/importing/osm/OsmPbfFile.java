@@ -46,7 +46,7 @@ public record OsmPbfFile(Path file, ImportRules rules) implements WorldFile {
     @Override
     public List<String> idPrefixes() {
         String prefix = rules.ids().prefix();
-        return rules.ids().property() != null
+        return !rules.ids().takesFeatureId()
                 ? rules.ids().prefixes()
                 : List.of(prefix + "node/", prefix + "way/", prefix + "relation/");
     }

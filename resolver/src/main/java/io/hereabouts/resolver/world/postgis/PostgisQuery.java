@@ -41,7 +41,7 @@ public record PostgisQuery(PostgisConnection database, String sql, String geomet
         if (sql.isEmpty()) {
             throw new IllegalArgumentException("the query is empty");
         }
-        if (rules.ids().property() == null) {
+        if (rules.ids().takesFeatureId()) {
             IdRule ids = IdRule.ofProperty("id").withPrefix(rules.ids().prefix());
             rules = new ImportRules(ids, rules.categories(), rules.duplicateIds(), rules.repair());
         }

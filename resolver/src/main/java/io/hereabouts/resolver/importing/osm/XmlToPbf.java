@@ -1,0 +1,192 @@
+package io.hereabouts.resolver.importing.osm;
+
+import com.google.protobuf.ByteString;
+import crosby.binary.Osmformat;
+import crosby.binary.Osmformat.Relation.MemberType;
+import crosby.binary.file.BlockOutputStream;
+import crosby.binary.file.FileBlock;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+
+/**
+ * Writes the elements of OpenStreetMap XML as the data blocks of PBF, one block in memory at a time. Leaves out deleted
+ * elements, and the members of relations that are not ways. Use once, one thread.
+ *
+ * @see <a href="https://wiki.openstreetmap.org/wiki/OSM_XML">OSM XML</a>
+ */
+final class XmlToPbf {
+
+    private static final int XML_ELEMENTS_PER_BLOCK = 8_000;
+
+    private final XMLStreamReader xml;
+    private final BlockOutputStream pbf;
+    private final Osmformat.PrimitiveGroup.Builder group = Osmformat.PrimitiveGroup.newBuilder();
+    private final Osmformat.StringTable.Builder strings = Osmformat.StringTable.newBuilder();
+    private int elementsInBlock;
+
+    private XmlToPbf(XMLStreamReader xml, OutputStream out) {
+        this.xml = xml;
+        this.pbf = new BlockOutputStream(out);
+    }
+
+    /**
+     * @param file for messages
+     * @throws IOException naming file and line, if the XML is malformed or says that it is incomplete
+     */
+    static void convert(Path file, InputStream in, OutputStream out) throws IOException {
+        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        try {
+            new XmlToPbf(factory.createXMLStreamReader(in), out).convert();
+        } catch (XMLStreamException e) {
+            String line =
+                    e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNumber();
+            String problem = String.valueOf(e.getMessage()).replaceFirst("(?s)^ParseError.*?Message: ", "");
+            throw new IOException(file + line + ": " + problem, e);
+        }
+    }
+
+    private void convert() throws XMLStreamException, IOException {
+        while (xml.hasNext()) {
+            if (xml.next() != XMLStreamConstants.START_ELEMENT) {
+                continue;
+            }
+            switch (xml.getLocalName()) {
+                case "node", "way", "relation" -> element();
+                // how Overpass reports a timeout, in a document that is well-formed
+                case "remark" -> remark(xml.getElementText().strip());
+                default -> {}
+            }
+            if (elementsInBlock >= XML_ELEMENTS_PER_BLOCK) {
+                endBlock();
+            }
+        }
+        endBlock();
+        pbf.flush();
+    }
+
+    private void remark(String text) throws XMLStreamException {
+        if (text.startsWith("runtime error")) {
+            throw new XMLStreamException("the data is incomplete: " + text, xml.getLocation());
+        }
+    }
+
+    private void element() throws XMLStreamException {
+        if ("delete".equals(xml.getAttributeValue(null, "action"))
+                || "false".equals(xml.getAttributeValue(null, "visible"))) {
+            return;
+        }
+        elementsInBlock++;
+        String kind = xml.getLocalName();
+        long id = number("id").longValue();
+        long lon = kind.equals("node") ? Math.round(number("lon").doubleValue() * 1e7) : 0;
+        long lat = kind.equals("node") ? Math.round(number("lat").doubleValue() * 1e7) : 0;
+        Children children = children(kind);
+        switch (kind) {
+            case "node" ->
+                group.addNodes(Osmformat.Node.newBuilder()
+                        .setId(id)
+                        .setLon(lon)
+                        .setLat(lat)
+                        .addAllKeys(children.keys)
+                        .addAllVals(children.values));
+            case "way" ->
+                group.addWays(Osmformat.Way.newBuilder()
+                        .setId(id)
+                        .addAllRefs(children.deltas)
+                        .addAllKeys(children.keys)
+                        .addAllVals(children.values));
+            default ->
+                group.addRelations(Osmformat.Relation.newBuilder()
+                        .setId(id)
+                        .addAllMemids(children.deltas)
+                        .addAllRolesSid(children.roles)
+                        .addAllTypes(Collections.nCopies(children.deltas.size(), MemberType.WAY))
+                        .addAllKeys(children.keys)
+                        .addAllVals(children.values));
+        }
+    }
+
+    /** Reads up to the end of the element. */
+    private Children children(String kind) throws XMLStreamException {
+        Children children = new Children();
+        while (xml.next() != XMLStreamConstants.END_ELEMENT
+                || !xml.getLocalName().equals(kind)) {
+            if (!xml.isStartElement()) {
+                continue;
+            }
+            elementsInBlock++;
+            String child = xml.getLocalName();
+            if (child.equals("tag")) {
+                children.keys.add(string(attribute("k")));
+                children.values.add(string(attribute("v")));
+            } else if (child.equals("nd") && kind.equals("way")) {
+                children.refer(number("ref").longValue());
+            } else if (child.equals("member") && attribute("type").equals("way")) {
+                children.refer(number("ref").longValue());
+                children.roles.add(string(attribute("role")));
+            }
+        }
+        return children;
+    }
+
+    private BigDecimal number(String name) throws XMLStreamException {
+        String text = attribute(name);
+        try {
+            return new BigDecimal(text);
+        } catch (NumberFormatException e) {
+            throw new XMLStreamException(
+                    "<" + xml.getLocalName() + "> has a malformed number: " + name + "='" + text + "'",
+                    xml.getLocation(),
+                    e);
+        }
+    }
+
+    private String attribute(String name) throws XMLStreamException {
+        String value = xml.getAttributeValue(null, name);
+        if (value == null) {
+            throw new XMLStreamException(
+                    "<" + xml.getLocalName() + "> has no attribute '" + name + "'", xml.getLocation());
+        }
+        return value;
+    }
+
+    private int string(String text) {
+        return strings.addS(ByteString.copyFromUtf8(text)).getSCount() - 1;
+    }
+
+    private void endBlock() throws IOException {
+        Osmformat.PrimitiveBlock block = Osmformat.PrimitiveBlock.newBuilder()
+                .setStringtable(strings)
+                .addPrimitivegroup(group)
+                .build();
+        pbf.write(FileBlock.newInstance("OSMData", block.toByteString(), null));
+        strings.clear();
+        group.clear();
+        elementsInBlock = 0;
+    }
+
+    /** Tags and roles as indexes of strings, references as differences to the one before. */
+    private static final class Children {
+        final List<Integer> keys = new ArrayList<>();
+        final List<Integer> values = new ArrayList<>();
+        final List<Integer> roles = new ArrayList<>();
+        final List<Long> deltas = new ArrayList<>();
+        private long previous;
+
+        void refer(long id) {
+            deltas.add(id - previous);
+            previous = id;
+        }
+    }
+}
