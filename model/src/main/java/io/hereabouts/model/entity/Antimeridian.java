@@ -1,9 +1,12 @@
 package io.hereabouts.model.entity;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.locationtech.jts.densify.Densifier;
 import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.CoordinateArrays;
 import org.locationtech.jts.geom.CoordinateFilter;
 import org.locationtech.jts.geom.CoordinateList;
 import org.locationtech.jts.geom.CoordinateXY;
@@ -13,6 +16,8 @@ import org.locationtech.jts.geom.GeometryFactory;
 import org.locationtech.jts.geom.LineString;
 import org.locationtech.jts.geom.LinearRing;
 import org.locationtech.jts.geom.Polygon;
+import org.locationtech.jts.geom.util.AffineTransformation;
+import org.locationtech.jts.geom.util.PolygonExtracter;
 import org.locationtech.jts.operation.overlayng.OverlayNG;
 import org.locationtech.jts.operation.overlayng.OverlayNGRobust;
 
@@ -23,9 +28,12 @@ import org.locationtech.jts.operation.overlayng.OverlayNGRobust;
  * <ul>
  *   <li>longitudes go on beyond ±180, up to ±360;
  *   <li>all longitudes are within ±180, and two consecutive positions are more than 180° apart: the side between them
- *       goes the short way, across the antimeridian. To go the long way, put a position in between. A side from exactly
- *       -180 to exactly 180 goes round the world and is left alone.
+ *       goes the short way, across the antimeridian. To go the long way, put a position in between.
  * </ul>
+ *
+ * <p>180 and -180 are one meridian, so a side from one to the other stays on it. It goes round the world only where
+ * that reading makes no sense, as in a band or a polar cap: if the line would turn back on itself along the meridian,
+ * if nothing but that meridian would be left of a ring or a parallel, or if a simple ring would no longer close.
  *
  * <p>A geometry that is already cut is left as it is. No state.
  */
@@ -36,7 +44,32 @@ public final class Antimeridian {
     private static final Envelope CUTTABLE = new Envelope(-WHOLE, WHOLE, -90, 90);
     private static final int MAX_TURNS = 3;
 
+    /** Degrees: some last digits of a double near 180, a ten-thousandth of a millimetre. */
+    private static final double ROUNDING = 1e-12;
+
     private Antimeridian() {}
+
+    /** True if a box within ±180 has a point on the antimeridian. */
+    public static boolean isReachedBy(Envelope box) {
+        return box.getMinX() <= -HALF || box.getMaxX() >= HALF;
+    }
+
+    /**
+     * The geometry with ±180 for longitudes that miss it by a rounding error, such as the 180.00000000000006 of
+     * reprojected data. The argument is not changed.
+     */
+    public static Geometry snapped(Geometry geometry) {
+        Envelope box = geometry.getEnvelopeInternal();
+        // a point just short of the antimeridian has no side that could be misread
+        if (Math.max(-box.getMinX(), box.getMaxX()) <= (geometry.getDimension() == 0 ? HALF : HALF - ROUNDING)) {
+            return geometry;
+        }
+        Geometry snapped = geometry.copy();
+        snapped.apply((CoordinateFilter)
+                c -> c.x = Math.abs(Math.abs(c.x) - HALF) < ROUNDING ? Math.copySign(HALF, c.x) : c.x);
+        snapped.geometryChanged();
+        return snapped;
+    }
 
     /**
      * True if the geometry crosses the antimeridian and is written in one of the two ways; false if a position lies
@@ -73,19 +106,66 @@ public final class Antimeridian {
     }
 
     private static boolean jumps(LineString line) {
-        for (int i = 1; i < line.getNumPoints(); i++) {
-            if (turn(line.getCoordinateN(i - 1).x, line.getCoordinateN(i).x) != 0) {
-                return true;
-            }
-        }
-        return false;
+        return line.getEnvelopeInternal().getWidth() > HALF
+                && Arrays.stream(turns(line)).anyMatch(turn -> turn != 0);
     }
 
-    /** What to add to the second longitude so that the straight line to it goes the short way: 0 or ±360. */
-    private static double turn(double from, double to) {
-        double step = to - from;
-        boolean jump = Math.abs(step) > HALF && Math.abs(step) < WHOLE;
-        return jump ? -Math.signum(step) * WHOLE : 0;
+    /** What to add to each longitude so that no side jumps: multiples of 360. */
+    private static double[] turns(LineString line) {
+        Coordinate[] positions = line.getCoordinates();
+        boolean onlyMeridian = Arrays.stream(positions).allMatch(position -> Math.abs(position.x) == HALF);
+        double[] turns = turns(
+                positions,
+                end -> (onlyMeridian && (line.isClosed() || positions[end - 1].y == positions[end].y))
+                        || turnsBack(positions, end));
+        if (isOpenRing(line, turns)) {
+            double[] asDrawn = turns(positions, end -> true);
+            if (!isOpenRing(line, asDrawn)
+                    && line.getFactory()
+                            .createLinearRing(turned(positions, asDrawn))
+                            .isSimple()) {
+                return asDrawn;
+            }
+        }
+        return turns;
+    }
+
+    private static boolean isOpenRing(LineString line, double[] turns) {
+        return line instanceof LinearRing && turns.length > 0 && turns[turns.length - 1] != 0;
+    }
+
+    /** @param goesRound asked of each side between -180 and 180, by the index of its end */
+    private static double[] turns(Coordinate[] positions, IntPredicate goesRound) {
+        double[] turns = new double[positions.length];
+        for (int i = 1; i < positions.length; i++) {
+            double step = positions[i].x - positions[i - 1].x;
+            boolean jump = Math.abs(step) > HALF && (Math.abs(step) < WHOLE || !goesRound.test(i));
+            turns[i] = turns[i - 1] - (jump ? Math.signum(step) * WHOLE : 0);
+        }
+        return turns;
+    }
+
+    /** True if the line comes to a side along the antimeridian and leaves it in the opposite direction. */
+    private static boolean turnsBack(Coordinate[] positions, int end) {
+        return alongMeridian(positions, end - 1, -1) * alongMeridian(positions, end, 1) > 0;
+    }
+
+    /** 1 or -1 if the next other position, in steps of ±1, is due north or due south of this one; else 0. */
+    private static double alongMeridian(Coordinate[] positions, int from, int step) {
+        boolean closed = CoordinateArrays.isRing(positions);
+        for (int i = from + step; closed || (i >= 0 && i < positions.length); i += step) {
+            Coordinate next = positions[Math.floorMod(i, positions.length)];
+            if (!next.equals2D(positions[from])) {
+                return next.x == positions[from].x ? Math.signum(next.y - positions[from].y) : 0;
+            }
+        }
+        return 0;
+    }
+
+    private static Coordinate[] turned(Coordinate[] positions, double[] turns) {
+        Coordinate[] turned = new Coordinate[positions.length];
+        Arrays.setAll(turned, i -> new CoordinateXY(positions[i].x + turns[i], positions[i].y));
+        return turned;
     }
 
     /**
@@ -99,7 +179,7 @@ public final class Antimeridian {
         for (int i = 0; i < geometry.getNumGeometries(); i++) {
             Geometry part = geometry.getGeometryN(i);
             if (part instanceof Polygon polygon) {
-                parts.add(unrolled(polygon, factory));
+                PolygonExtracter.getPolygons(unrolled(polygon, factory), parts);
             } else if (part instanceof LineString line) {
                 parts.add(factory.createLineString(unrolled(line, goesBeyond(part))));
             } else {
@@ -113,7 +193,7 @@ public final class Antimeridian {
         return unrolled;
     }
 
-    private static Polygon unrolled(Polygon polygon, GeometryFactory factory) {
+    private static Geometry unrolled(Polygon polygon, GeometryFactory factory) {
         boolean asItIs = goesBeyond(polygon);
         LinearRing shell = factory.createLinearRing(unrolled(polygon.getExteriorRing(), asItIs));
         LinearRing[] holes = new LinearRing[polygon.getNumInteriorRing()];
@@ -121,22 +201,39 @@ public final class Antimeridian {
             Coordinate[] hole = unrolled(polygon.getInteriorRingN(i), asItIs);
             holes[i] = factory.createLinearRing(besides(hole, shell.getEnvelopeInternal()));
         }
-        return factory.createPolygon(shell, holes);
+        Polygon unrolled = factory.createPolygon(shell, holes);
+        return shell.getEnvelopeInternal().getWidth() == WHOLE ? withHolesAtBothEnds(unrolled) : unrolled;
+    }
+
+    /** A hole over the antimeridian in a band or a cap is a notch in each of its ends. */
+    private static Geometry withHolesAtBothEnds(Polygon band) {
+        List<Polygon> rings = lines(band).stream()
+                .map(ring -> band.getFactory().createPolygon(ring.getCoordinates()))
+                .toList();
+        Geometry shell = rings.get(0);
+        Envelope box = shell.getEnvelopeInternal();
+        if (rings.stream().allMatch(ring -> box.covers(ring.getEnvelopeInternal()))
+                || rings.stream()
+                        .map(Geometry::getEnvelopeInternal)
+                        .anyMatch(ring -> ring.getMinY() < box.getMinY() || ring.getMaxY() > box.getMaxY())
+                || !rings.stream().allMatch(Geometry::isValid)) {
+            return band;
+        }
+        List<Geometry> holes = new ArrayList<>();
+        for (double turn : new double[] {0, WHOLE, -WHOLE}) {
+            AffineTransformation move = AffineTransformation.translationInstance(turn, 0);
+            rings.stream().skip(1).map(move::transform).forEach(holes::add);
+        }
+        return OverlayNGRobust.overlay(shell, OverlayNGRobust.union(holes), OverlayNG.DIFFERENCE);
     }
 
     private static Coordinate[] unrolled(LineString line, boolean asItIs) {
-        Coordinate[] positions = line.getCoordinates();
-        Coordinate[] unrolled = new Coordinate[positions.length];
-        double moved = 0;
-        for (int i = 0; i < positions.length; i++) {
-            moved += i == 0 || asItIs ? 0 : turn(positions[i - 1].x, positions[i].x);
-            unrolled[i] = new CoordinateXY(positions[i].x + moved, positions[i].y);
-        }
-        if (moved != 0 && line.isClosed()) {
+        double[] turns = asItIs ? new double[line.getNumPoints()] : turns(line);
+        if (isOpenRing(line, turns)) {
             throw new IllegalArgumentException(
                     "ring goes round a pole; it has to be cut at the antimeridian (RFC 7946 §3.1.9)");
         }
-        return unrolled;
+        return turned(line.getCoordinates(), turns);
     }
 
     /**

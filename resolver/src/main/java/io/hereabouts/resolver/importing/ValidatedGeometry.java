@@ -26,7 +26,7 @@ record ValidatedGeometry(Geometry geometry, @Nullable String repaired) {
      * @throws IllegalArgumentException saying what is wrong
      */
     static ValidatedGeometry of(Geometry raw, boolean repair) {
-        Geometry flat = withoutHeights(raw);
+        Geometry flat = Antimeridian.snapped(withoutHeights(raw));
         refuseCollections(flat);
         try {
             return cut(flat, repair);
@@ -60,7 +60,8 @@ record ValidatedGeometry(Geometry geometry, @Nullable String repaired) {
         if (still.isPresent()) {
             throw new IllegalArgumentException(still.get());
         }
-        return new ValidatedGeometry(fixed, problem.get());
+        // what is left of a side round the world must not be read as going the short way
+        return new ValidatedGeometry(Antimeridian.isUncut(fixed) ? Antimeridian.cut(fixed) : fixed, problem.get());
     }
 
     private static Geometry fixed(Geometry geometry, String problem) {

@@ -18,9 +18,7 @@ import org.locationtech.jts.geom.Envelope;
 public record Locality(boolean bounded, double metres, boolean elsewhere) {
 
     private static final double NOWHERE = Double.POSITIVE_INFINITY;
-    /**
-     * A distance of 0 reaches from one side of the antimeridian to the other, which 0 metres around a box would not.
-     */
+    /** A distance of 0 reaches all longitudes of a pole, which 0 metres around a box would not. */
     private static final double MIN_DISTANCE = 0.001;
 
     /** The locality of a condition. */
@@ -32,7 +30,7 @@ public record Locality(boolean bounded, double metres, boolean elsewhere) {
         return new Locality(ranges.canBeFalse() < NOWHERE, ranges.canBeFalse(), true);
     }
 
-    /** Whether the condition is false for every candidate that reaches out of the reference's bounding box. */
+    /** Whether the condition is false for every candidate that reaches out of the box {@link #near} the reference. */
     public static boolean isInsideOnly(Condition condition) {
         return condition instanceof Condition.Related related
                 && (related.relation() == Relation.WITHIN || related.relation() == Relation.COVERED_BY);

@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.world;
 
+import io.hereabouts.model.entity.Antimeridian;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,7 +31,8 @@ final class NearBoxes {
     /** One box, or two if it reaches over the antimeridian. */
     static List<Envelope> around(Envelope box, double metres) {
         if (metres == 0) {
-            return List.of(box);
+            // what is on the antimeridian is at both ends of the map
+            return List.of(Antimeridian.isReachedBy(box) ? new Envelope(-180, 180, box.getMinY(), box.getMaxY()) : box);
         }
         double up = Math.toDegrees(metres / MIN_MERIDIONAL_RADIUS) + SLACK;
         double south = Math.max(-90, box.getMinY() - up);

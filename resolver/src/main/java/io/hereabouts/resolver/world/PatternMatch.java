@@ -33,17 +33,28 @@ final class PatternMatch {
     static boolean of(Geometry a, RelateNG prepared, Geometry b, String pattern) {
         boolean endsOfA = pattern.charAt(BOUNDARY_EXTERIOR) != '*' && lines(a) > 1;
         boolean endsOfB = pattern.charAt(EXTERIOR_BOUNDARY) != '*' && lines(b) > 1;
-        if (!endsOfA && !endsOfB) {
-            return prepared.evaluate(b, pattern);
-        }
+        return endsOfA || endsOfB ? matrix(a, prepared, b).matches(pattern) : prepared.evaluate(b, pattern);
+    }
+
+    /** The whole matrix; parameters as for {@link #of}. */
+    static IntersectionMatrix matrix(Geometry a, RelateNG prepared, Geometry b) {
         IntersectionMatrix matrix = prepared.evaluate(b);
-        if (endsOfA && matrix.get(Location.BOUNDARY, Location.EXTERIOR) == Dimension.FALSE && hasEndOutside(a, a, b)) {
+        if (lines(a) > 1
+                && matrix.get(Location.BOUNDARY, Location.EXTERIOR) == Dimension.FALSE
+                && hasEndOutside(a, a, b)) {
             matrix.set(Location.BOUNDARY, Location.EXTERIOR, Dimension.P);
         }
-        if (endsOfB && matrix.get(Location.EXTERIOR, Location.BOUNDARY) == Dimension.FALSE && hasEndOutside(b, b, a)) {
+        if (lines(b) > 1
+                && matrix.get(Location.EXTERIOR, Location.BOUNDARY) == Dimension.FALSE
+                && hasEndOutside(b, b, a)) {
             matrix.set(Location.EXTERIOR, Location.BOUNDARY, Dimension.P);
         }
-        return matrix.matches(pattern);
+        return matrix;
+    }
+
+    /** True if the pattern asks whether the boundary of one geometry has a point outside of the other. */
+    static boolean asksForBoundaryOutside(String pattern) {
+        return pattern.charAt(BOUNDARY_EXTERIOR) != '*' || pattern.charAt(EXTERIOR_BOUNDARY) != '*';
     }
 
     private static int lines(Geometry geometry) {

@@ -1,10 +1,13 @@
 package io.hereabouts.resolver.world;
 
+import io.hereabouts.model.entity.Antimeridian;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Relation;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Dimension;
 import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.IntersectionMatrix;
 import org.locationtech.jts.geom.Location;
 import org.locationtech.jts.geom.Polygonal;
 import org.locationtech.jts.operation.relateng.RelateNG;
@@ -13,7 +16,7 @@ import org.locationtech.jts.operation.relateng.TopologyPredicate;
 
 /**
  * One reference, made ready to be compared with many candidates. Relations read <em>candidate RELATION reference</em>;
- * topology is planar in lon/lat, metres are geodesic. Not thread-safe.
+ * topology is planar in lon/lat, with 180° and -180° as one meridian; metres are geodesic. Not thread-safe.
  */
 final class PreparedReference {
 
@@ -21,12 +24,15 @@ final class PreparedReference {
     private static final Set<Relation> HOLD_INSIDE = Set.of(Relation.INTERSECTS, Relation.WITHIN, Relation.COVERED_BY);
 
     private final Geometry geometry;
+    private final boolean atAntimeridian;
     private @Nullable RelateNG topology;
     private @Nullable BoundaryIndex boundary;
     private @Nullable GeodesicProximity proximity;
+    private @Nullable WrappedGeometry wrapped;
 
     PreparedReference(Geometry geometry) {
         this.geometry = geometry;
+        this.atAntimeridian = isAtAntimeridian(geometry);
     }
 
     /** True if the condition holds for this candidate and the reference. */
@@ -66,15 +72,33 @@ final class PreparedReference {
 
     private boolean isRelated(Geometry candidate, Condition.Related related) {
         return switch (related.relation()) {
-            case RELATE ->
-                PatternMatch.of(geometry, topology(), candidate, transposed(String.valueOf(related.pattern())));
+            case RELATE -> matches(candidate, String.valueOf(related.pattern()));
             case DWITHIN ->
                 isRelated(candidate, Relation.INTERSECTS) || proximity().isWithin(candidate, related.distance());
             default -> isRelated(candidate, related.relation());
         };
     }
 
+    private boolean matches(Geometry candidate, String pattern) {
+        // a cut changes the boundary, wherever the other geometry is
+        boolean wraps = PatternMatch.asksForBoundaryOutside(pattern)
+                ? atAntimeridian || isAtAntimeridian(candidate)
+                : atAntimeridian && isAtAntimeridian(candidate);
+        if (wraps) {
+            return wrappedMatrix(candidate).matches(pattern);
+        }
+        return MixedCollections.areAmong(candidate, geometry)
+                ? MixedCollections.relate(candidate, geometry).matches(pattern)
+                : PatternMatch.of(geometry, topology(), candidate, transposed(pattern));
+    }
+
     private boolean isRelated(Geometry candidate, Relation relation) {
+        if (atAntimeridian && isAtAntimeridian(candidate)) {
+            return holds(relation, wrappedMatrix(candidate), candidate.getDimension(), geometry.getDimension());
+        }
+        if (MixedCollections.areAmong(candidate, geometry)) {
+            return holds(relation, MixedCollections.relate(candidate, geometry), Dimension.A, Dimension.A);
+        }
         if (geometry instanceof Polygonal) {
             int location = boundary().locate(candidate);
             if (location == Location.INTERIOR) {
@@ -102,6 +126,33 @@ final class PreparedReference {
             case COVERS -> RelatePredicate.coveredBy();
             case DWITHIN, RELATE -> throw new IllegalArgumentException(relation + " is no predicate");
         };
+    }
+
+    private static boolean holds(Relation relation, IntersectionMatrix matrix, int candidate, int reference) {
+        return switch (relation) {
+            case EQUALS -> matrix.isEquals(candidate, reference);
+            case DISJOINT -> matrix.isDisjoint();
+            case INTERSECTS -> matrix.isIntersects();
+            case TOUCHES -> matrix.isTouches(candidate, reference);
+            case CROSSES -> matrix.isCrosses(candidate, reference);
+            case OVERLAPS -> matrix.isOverlaps(candidate, reference);
+            case WITHIN -> matrix.isWithin();
+            case CONTAINS -> matrix.isContains();
+            case COVERED_BY -> matrix.isCoveredBy();
+            case COVERS -> matrix.isCovers();
+            case DWITHIN, RELATE -> throw new IllegalArgumentException(relation + " is no predicate");
+        };
+    }
+
+    private static boolean isAtAntimeridian(Geometry geometry) {
+        return Antimeridian.isReachedBy(geometry.getEnvelopeInternal());
+    }
+
+    private IntersectionMatrix wrappedMatrix(Geometry candidate) {
+        if (wrapped == null) {
+            wrapped = new WrappedGeometry(geometry);
+        }
+        return new WrappedGeometry(candidate).relate(wrapped);
     }
 
     private static String transposed(String pattern) {

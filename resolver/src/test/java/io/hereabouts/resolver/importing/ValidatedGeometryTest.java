@@ -23,7 +23,14 @@ final class ValidatedGeometryTest {
                 "POLYGON ((-180 -90, 180 -90, 180 90, -180 90, -180 -90))",
                 "POLYGON ((-180 -60, 0 -70, 180 -60, 180 -90, -180 -90, -180 -60))",
                 "MULTIPOLYGON (((170 0, 180 0, 180 10, 170 10, 170 0)), ((-180 0, -170 0, -170 10, -180 10, -180 0)))",
-                "MULTIPOINT ((-179 0), (179 0))"
+                "MULTIPOINT ((-179 0), (179 0))",
+                // round the world on purpose: a band, its outline, a slanted one, one with notches, a triangle
+                "POLYGON ((-180 0, 180 0, 180 0, 180 10, -180 10, -180 0))",
+                "LINESTRING (-180 0, 180 0, 180 10, -180 10, -180 0)",
+                "POLYGON ((-180 0, 180 5, 180 20, -180 10, -180 0))",
+                "POLYGON ((-180 0, 180 0, 180 4, 170 5, 180 6, 180 9, -180 9, -180 6, -170 5, -180 4, -180 0))",
+                "POLYGON ((-180 0, 180 0, 0 50, -180 0))",
+                "POLYGON ((-180 80, 180 80, 180 90, -180 90, -180 80), (1 81, 2 81, 2 82, 1 81))"
             })
     void shouldLeaveWhatIsCutOrGoesNowhereNearAsItIs(String wkt) {
         ValidatedGeometry admitted = ValidatedGeometry.of(geometry(wkt), false);
@@ -51,6 +58,21 @@ final class ValidatedGeometryTest {
                 // a hole over the antimeridian, and one that lies on the other side than where the shell begins
                 "POLYGON ((170 0, -170 0, -170 10, 170 10, 170 0), (179 4, -179 4, -179 6, 179 6, 179 4)) | MULTIPOLYGON (((170 0, 180 0, 180 4, 179 4, 179 6, 180 6, 180 10, 170 10, 170 0)), ((-180 0, -170 0, -170 10, -180 10, -180 6, -179 6, -179 4, -180 4, -180 0)))",
                 "POLYGON ((170 0, -170 0, -170 10, 170 10, 170 0), (-176 4, -175 4, -175 6, -176 6, -176 4)) | MULTIPOLYGON (((170 0, 180 0, 180 10, 170 10, 170 0)), ((-180 0, -170 0, -170 10, -180 10, -180 0), (-176 4, -175 4, -175 6, -176 6, -176 4)))",
+                // a side from 180 to -180 goes nowhere, or along that meridian
+                "LINESTRING (179 20, 180 20, -180 20, -179 20) | MULTILINESTRING ((179 20, 180 20), (-180 20, -179 20))",
+                "LINESTRING (179 20, 180 20, -180 20) | LINESTRING (179 20, 180 20)",
+                "LINESTRING (179 20, 180 20, -180 21, -179 21) | MULTILINESTRING ((179 20, 180 20, 180 21), (-180 21, -179 21))",
+                "LINESTRING (180 0, -180 10) | LINESTRING (-180 0, -180 10)",
+                "POLYGON ((179 0, 180 0, -180 0, -179 0, -179 1, 179 1, 179 0)) | MULTIPOLYGON (((179 0, 180 0, 180 1, 179 1, 179 0)), ((-180 0, -179 0, -179 1, -180 1, -180 0)))",
+                "POLYGON ((170 0, 180 0, -180 0, -170 0, -170 10, -180 10, 180 10, 170 10, 170 0)) | MULTIPOLYGON (((170 0, 180 0, 180 10, 170 10, 170 0)), ((-180 0, -170 0, -170 10, -180 10, -180 0)))",
+                "POLYGON ((-180 0, -170 5, -180 10, 180 10, 170 5, 180 0, -180 0)) | MULTIPOLYGON (((170 5, 180 0, 180 10, 170 5)), ((-180 0, -170 5, -180 10, -180 0)))",
+                "POLYGON ((170 0, 180 0, -180 10, 170 10, 170 0)) | POLYGON ((170 0, 180 0, 180 10, 170 10, 170 0))",
+                // the rounding errors of real data
+                "POLYGON ((179 0, 180.00000000000006 0, -179.99999999999994 0, -179 0, -179 1, 179 1, 179 0)) | MULTIPOLYGON (((179 0, 180 0, 180 1, 179 1, 179 0)), ((-180 0, -179 0, -179 1, -180 1, -180 0)))",
+                "POINT (180.00000000000006 1) | POINT (180 1)",
+                // a line may go round a pole, and a cap may have a hole over the antimeridian
+                "LINESTRING (0 60, 120 60, -120 60, 0 60) | MULTILINESTRING ((0 60, 180 60), (-180 60, 0 60))",
+                "POLYGON ((-180 70, 180 70, 180 90, -180 90, -180 70), (179 71, -179 71, -179 72, 179 72, 179 71)) | POLYGON ((-180 70, 180 70, 180 71, 179 71, 179 72, 180 72, 180 90, -180 90, -180 72, -179 72, -179 71, -180 71, -180 70))",
                 // parts are looked at one by one; a touching corner leaves nothing on the other side
                 "MULTILINESTRING ((0 0, 1 1), (179 0, -179 0)) | MULTILINESTRING ((0 0, 1 1), (179 0, 180 0), (-180 0, -179 0))",
                 "MULTIPOLYGON (((0 0, 1 0, 1 1, 0 0)), ((170 20, 190 20, 190 30, 170 20))) | MULTIPOLYGON (((0 0, 1 0, 1 1, 0 0)), ((170 20, 180 20, 180 25, 170 20)), ((-180 20, -170 20, -170 30, -180 25, -180 20)))",
@@ -61,6 +83,8 @@ final class ValidatedGeometryTest {
         assertThat(admitted.equalsTopo(geometry(cut))).as("%s", admitted).isTrue();
         assertThat(admitted.getGeometryType()).isEqualTo(geometry(cut).getGeometryType());
         assertThat(GeometryRules.problem(admitted)).isEmpty();
+        assertThat(ValidatedGeometry.of(geometry(uncut), true)).isEqualTo(new ValidatedGeometry(admitted, null));
+        assertThat(ValidatedGeometry.of(admitted, false).geometry()).isEqualTo(admitted);
     }
 
     @Test
@@ -120,6 +144,9 @@ final class ValidatedGeometryTest {
                 "POLYGON ((0 0, 2 2, 2 0, 0 2, 0 0)) | MULTIPOLYGON (((0 0, 1 1, 0 2, 0 0)), ((2 0, 2 2, 1 1, 2 0)))",
                 "POLYGON ((0 0, 4 0, 4 4, 0 4, 0 0), (5 5, 6 5, 6 6, 5 5)) | MULTIPOLYGON (((0 0, 4 0, 4 4, 0 4, 0 0)), ((5 5, 6 5, 6 6, 5 5)))",
                 "POLYGON ((179 0, 181 2, 181 0, 179 2, 179 0)) | MULTIPOLYGON (((179 0, 180 1, 179 2, 179 0)), ((-179 0, -179 2, -180 1, -179 0)))",
+                "POLYGON ((178 0, 180 0, -180 0, -179 0, -177 2, -177 0, -179 2, -180 2, 180 2, 178 2, 178 0)) | MULTIPOLYGON (((178 0, 180 0, 180 2, 178 2, 178 0)), ((-180 0, -179 0, -178 1, -179 2, -180 2, -180 0)), ((-178 1, -177 2, -177 0, -178 1)))",
+                // a band whose repair leaves a side of 260°
+                "POLYGON ((-180 0, 180 0, 180 10, 90 10, 90 -10, 70 10, 0 10, -180 10, -180 0)) | MULTIPOLYGON (((-180 0, 80 0, 70 10, -180 10, -180 0)), ((80 0, 90 0, 90 -10, 80 0)), ((90 0, 180 0, 180 10, 90 10, 90 0)))",
             })
     void shouldRepair(String wkt, String repaired) {
         ValidatedGeometry admitted = ValidatedGeometry.of(geometry(wkt), true);
@@ -127,6 +154,7 @@ final class ValidatedGeometryTest {
                 .as("%s", admitted.geometry())
                 .isTrue();
         assertThat(admitted.repaired()).contains(" at ");
+        assertThat(ValidatedGeometry.of(admitted.geometry(), false).geometry()).isEqualTo(admitted.geometry());
     }
 
     @ParameterizedTest
@@ -136,6 +164,7 @@ final class ValidatedGeometryTest {
                 "LINESTRING (5 6, 5 6) | it cannot be repaired: nothing would be left of it",
                 "POLYGON ((0 0, 1 1, 2 2, 0 0)) | it cannot be repaired",
                 "POLYGON ((0 0, 2 92, 2 0, 0 2, 0 0)) | 2.0 92.0 is outside",
+                "POLYGON ((0 70, 120 50, 180 60, -180 60, -120 70, 0 70)) | ring goes round a pole",
                 "POINT EMPTY | geometry is EMPTY",
                 "MULTIPOINT ((0 0), EMPTY) | geometry has an EMPTY part"
             })

@@ -12,6 +12,7 @@ import org.locationtech.jts.geom.GeometryCollection;
 import org.locationtech.jts.geom.IntersectionMatrix;
 import org.locationtech.jts.geom.LineString;
 import org.locationtech.jts.geom.Point;
+import org.locationtech.jts.geom.util.AffineTransformation;
 import org.locationtech.jts.operation.relateng.RelateNG;
 
 /**
@@ -49,8 +50,8 @@ final class OraclePairs {
         if (related.relation() == Relation.DWITHIN) {
             return OracleDistance.isWithin(a, b, related.distance());
         }
-        IntersectionMatrix m =
-                matrices.computeIfAbsent(a, x -> new IdentityHashMap<>()).computeIfAbsent(b, x -> matrix(a, b));
+        IntersectionMatrix m = matrices.computeIfAbsent(a, x -> new IdentityHashMap<>())
+                .computeIfAbsent(b, x -> matrix(eastern(a), eastern(b)));
         int dimA = a.getDimension();
         int dimB = b.getDimension();
         return switch (related.relation()) {
@@ -70,13 +71,27 @@ final class OraclePairs {
     }
 
     /** By JTS' older algorithm, which shares no code with the one that decides, where it can. */
-    private IntersectionMatrix matrix(Geometry a, Geometry b) {
+    IntersectionMatrix matrix(Geometry a, Geometry b) {
         return !exact || isMixed(a) || isMixed(b) ? newer(a, b) : a.relate(b);
     }
 
-    /** RelateNG can miss ends of lines that are boundary of the one and outside of the other. */
+    /** Moves what is just east of the antimeridian beyond 180°, beside what is just west of it. */
+    private static Geometry eastern(Geometry geometry) {
+        return geometry.getEnvelopeInternal().getMaxX() < -179
+                ? AffineTransformation.translationInstance(360, 0).transform(geometry)
+                : geometry;
+    }
+
+    /**
+     * RelateNG can miss ends of lines that are boundary of the one and outside of the other, and a point of a collection
+     * outside of the other makes it wrong about the collection's exterior.
+     */
     private static IntersectionMatrix newer(Geometry a, Geometry b) {
-        IntersectionMatrix matrix = RelateNG.relate(a, b);
+        Geometry restOfA = withoutPointsOutside(a, b);
+        Geometry restOfB = withoutPointsOutside(b, a);
+        IntersectionMatrix matrix = RelateNG.relate(restOfA, restOfB);
+        matrix.setAtLeast(0, 2, restOfA.getNumPoints() < a.getNumPoints() ? 0 : -1);
+        matrix.setAtLeast(2, 0, restOfB.getNumPoints() < b.getNumPoints() ? 0 : -1);
         if (ends(a).stream().anyMatch(p -> !p.intersects(b) && RelateNG.relate(p, a, "F0*******"))) {
             matrix.setAtLeast(1, 2, 0);
         }
@@ -84,6 +99,17 @@ final class OraclePairs {
             matrix.setAtLeast(2, 1, 0);
         }
         return matrix;
+    }
+
+    private static Geometry withoutPointsOutside(Geometry geometry, Geometry other) {
+        List<Geometry> rest = new ArrayList<>();
+        for (int i = 0; i < geometry.getNumGeometries(); i++) {
+            Geometry part = geometry.getGeometryN(i);
+            if (!isMixed(geometry) || !(part instanceof Point) || other.intersects(part)) {
+                rest.add(part);
+            }
+        }
+        return geometry.getFactory().buildGeometry(rest);
     }
 
     private static List<Point> ends(Geometry geometry) {

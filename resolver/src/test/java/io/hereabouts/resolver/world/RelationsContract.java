@@ -26,6 +26,10 @@ public abstract class RelationsContract {
 
     private static final EntityId FIRST = EntityId.of("first");
     private static final EntityId SECOND = EntityId.of("second");
+    private static final String POINT_AND_AREA =
+            "GEOMETRYCOLLECTION (POINT (9 9), POLYGON ((0 0, 4 0, 4 4, 0 4, 0 0)))";
+    private static final String CUT_AREA =
+            "MULTIPOLYGON (((170 0, 180 0, 180 9, 170 9, 170 0)), ((-170 0, -180 0, -180 9, -170 9, -170 0)))";
 
     private WorldModel world;
 
@@ -110,7 +114,7 @@ public abstract class RelationsContract {
 
     /**
      * Where libraries go wrong: a line through a crossing of another with itself, a point beside one by a digit, several
-     * lines apart, a corner beside an edge by a digit.
+     * lines apart, a corner beside an edge by a digit, a collection with a point beside its area.
      */
     @ParameterizedTest
     @CsvSource(
@@ -119,6 +123,8 @@ public abstract class RelationsContract {
                 "101F00FF2 | LINESTRING (1 0, 0 2, 0 0, 2 2) | LINESTRING (0 0, 2 2)",
                 "contains  | LINESTRING (1 0, 0 2, 0 0, 2 2) | LINESTRING (0 0, 2 2)",
                 "1F1000FF2 | MULTILINESTRING ((0 0, 1 1), (0.5 0.5, 1 0.1, -1 0.1)) | LINESTRING (0 0, 1 1)",
+                "within    | POLYGON ((1 1, 2 1, 2 2, 1 1)) | " + POINT_AND_AREA,
+                "212FF1FF2 | " + POINT_AND_AREA + " | POLYGON ((1 1, 2 1, 2 2, 1 1))",
                 "FF0FFF102 | POINT (3.6 4.8) | LINESTRING (2 2, 6 9, 6 2, 0 9)",
                 "FF1FF0102 | LINESTRING (10 10, 20 20) | MULTILINESTRING ((0 0, 1 0), (1 0, 2 0), (-1 0, 0 0))",
                 "FF1FF0102 | MULTILINESTRING ((0 0, 1 0), (1 0, 2 0), (-1 0, 0 0)) | LINESTRING (10 10, 20 20)",
@@ -131,6 +137,34 @@ public abstract class RelationsContract {
         assertThat(holds(condition(relation), FIRST, new Reference.ToEntity(SECOND)))
                 .isTrue();
         assertThat(holds(new Condition.Not(condition(relation)), FIRST, new Reference.ToEntity(SECOND)))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "equals    | POINT (180 10) | POINT (-180 10)",
+                "touches   | POLYGON ((170 0, 180 0, 180 9, 170 0)) | POLYGON ((-170 0, -180 0, -180 9, -170 0))",
+                "within    | MULTIPOINT ((179 1), (-180 1)) | POLYGON ((170 0, 180 0, 180 9, 170 0))",
+                // a cut is no boundary
+                "within    | POINT (180 5) | " + CUT_AREA,
+                "within    | LINESTRING (-180 4, -180 6) | " + CUT_AREA,
+                "crosses   | MULTILINESTRING ((179 0, 180 1), (-180 1, -179 2)) "
+                        + "| MULTILINESTRING ((179 2, 180 1), (-180 1, -179 0))",
+                "F01FFF1F2 | MULTILINESTRING ((179 0, 180 1), (-180 1, -179 0), (179 0, 0 0), (0 0, -179 0)) "
+                        + "| LINESTRING (1 0, 1 1, 2 1, 2 0)",
+                "within    | POINT (-180 85) | POLYGON ((-180 80, 180 80, 180 90, -180 90, -180 80))",
+                "2FF1FF212 | POLYGON ((-180 1, 180 1, 180 2, -180 2, -180 1)) "
+                        + "| POLYGON ((-180 0, 180 0, 180 9, -180 9, -180 0))",
+            })
+    void shouldTake180AndMinus180ForOneMeridian(String relation, String candidate, String reference) throws Exception {
+        put(candidate, reference);
+        assertThat(holds(condition(relation), FIRST, new Reference.ToEntity(SECOND)))
+                .isTrue();
+        assertThat(holds(condition(relation), FIRST, new Reference.ToGeometry(reference)))
+                .isTrue();
+        assertThat(holds(condition("disjoint"), FIRST, new Reference.ToEntity(SECOND)))
                 .isFalse();
     }
 

@@ -118,6 +118,8 @@ public abstract class ResolutionContract extends WorldFixture {
                         + " ((-180 0, -170 0, -170 10, -180 10, -180 0)))\"}",
                 "{\"wkt\":\"POLYGON ((170 0, 190 0, 190 10, 170 10, 170 0))\"}",
                 "{\"wkt\":\"POLYGON ((170 0, -170 0, -170 10, 170 10, 170 0))\"}",
+                "{\"wkt\":\"POLYGON ((170 0, 180 0, -180 0, -170 0, -170 10, -180 10, 180 10, 170 10, 170 0))\"}",
+                "{\"wkt\":\"LINESTRING (170 5, 180 5, -180 5, -170 5)\"}",
                 // RFC 7946 §5.2: such a box has its west greater than its east
                 "{\"geometry\":{\"type\":\"Polygon\",\"bbox\":[170,0,-170,10],"
                         + "\"coordinates\":[[[170,0],[-170,0],[-170,10],[170,10],[170,0]]]}}"

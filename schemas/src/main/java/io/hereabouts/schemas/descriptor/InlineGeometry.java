@@ -64,7 +64,7 @@ final class InlineGeometry {
     private static Reference canonical(Geometry sent, String path) throws InvalidDescriptorException {
         sent.apply((CoordinateFilter) c -> c.setCoordinate(new CoordinateXY(snapToZero(c.x), snapToZero(c.y))));
         sent.geometryChanged();
-        Geometry geometry = cut(sent, path);
+        Geometry geometry = cut(Antimeridian.snapped(sent), path);
         Optional<String> problem = GeometryRules.problem(geometry);
         if (problem.isPresent()) {
             throw new InvalidDescriptorException(path, problem.get());

@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.world.postgis;
 
+import io.hereabouts.model.entity.Antimeridian;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.Reference;
@@ -115,7 +116,8 @@ final class PostgisView implements WorldView<SQLException> {
 
     @Override
     public void near(Stage stage, List<Envelope> boxes, Sink each) throws SQLException, UnresolvableException {
-        if (ahead != null && ahead.stage.equals(stage)) {
+        // those were found by the reference's own box, which does not reach the other side of the antimeridian
+        if (ahead != null && ahead.stage.equals(stage) && boxes.stream().noneMatch(Antimeridian::isReachedBy)) {
             for (Row row : ahead.rows) {
                 propose(row, each);
             }

@@ -1,0 +1,67 @@
+package io.hereabouts.resolver.world;
+
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.locationtech.jts.geom.Dimension;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryCollection;
+import org.locationtech.jts.geom.IntersectionMatrix;
+import org.locationtech.jts.geom.Location;
+import org.locationtech.jts.operation.relateng.RelateNG;
+import org.locationtech.jts.operation.relateng.RelatePredicate;
+
+/**
+ * Relates collections of points and areas to areas. From one point outside of an area, RelateNG of JTS 1.20.0 concludes
+ * that the rest of the collection does not cover that area. So such points are left out and accounted for here. No
+ * state.
+ */
+final class MixedCollections {
+
+    private MixedCollections() {}
+
+    /** True if RelateNG may be wrong about the two. */
+    static boolean areAmong(Geometry a, Geometry b) {
+        return (isMixed(a) && b.getDimension() == Dimension.A) || (isMixed(b) && a.getDimension() == Dimension.A);
+    }
+
+    private static boolean isMixed(Geometry geometry) {
+        return geometry.getClass() == GeometryCollection.class
+                && geometry.hasDimension(Dimension.P)
+                && geometry.hasDimension(Dimension.A);
+    }
+
+    /** The DE-9IM matrix of two geometries that both have an area, in this order. */
+    static IntersectionMatrix relate(Geometry a, Geometry b) {
+        Geometry restOfA = withoutPointsOutside(a, b);
+        Geometry restOfB = withoutPointsOutside(b, a);
+        IntersectionMatrix matrix = PatternMatch.matrix(restOfA, RelateNG.prepare(restOfA), restOfB);
+        if (restOfA.getNumPoints() < a.getNumPoints()) {
+            matrix.setAtLeast(Location.INTERIOR, Location.EXTERIOR, Dimension.P);
+        }
+        if (restOfB.getNumPoints() < b.getNumPoints()) {
+            matrix.setAtLeast(Location.EXTERIOR, Location.INTERIOR, Dimension.P);
+        }
+        return matrix;
+    }
+
+    private static Geometry withoutPointsOutside(Geometry geometry, Geometry other) {
+        if (!isMixed(geometry)) {
+            return geometry;
+        }
+        return geometry.getFactory()
+                .createGeometryCollection(parts(geometry)
+                        .filter(part -> part.getDimension() > Dimension.P
+                                || RelateNG.relate(other, part, RelatePredicate.intersects()))
+                        .toArray(Geometry[]::new));
+    }
+
+    /** The points, lines and polygons of a geometry, however deep they are nested. */
+    static Stream<Geometry> parts(Geometry geometry) {
+        if (!(geometry instanceof GeometryCollection)) {
+            return Stream.of(geometry);
+        }
+        return IntStream.range(0, geometry.getNumGeometries())
+                .mapToObj(geometry::getGeometryN)
+                .flatMap(MixedCollections::parts);
+    }
+}

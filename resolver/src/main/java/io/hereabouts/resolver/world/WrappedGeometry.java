@@ -1,0 +1,131 @@
+package io.hereabouts.resolver.world;
+
+import static io.hereabouts.resolver.world.MixedCollections.parts;
+import static org.locationtech.jts.geom.Location.BOUNDARY;
+import static org.locationtech.jts.geom.Location.EXTERIOR;
+import static org.locationtech.jts.geom.Location.INTERIOR;
+
+import io.hereabouts.model.entity.Antimeridian;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.locationtech.jts.geom.Dimension;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
+import org.locationtech.jts.geom.IntersectionMatrix;
+import org.locationtech.jts.geom.LineString;
+import org.locationtech.jts.geom.Point;
+import org.locationtech.jts.geom.util.AffineTransformation;
+import org.locationtech.jts.geom.util.LineStringExtracter;
+import org.locationtech.jts.operation.overlayng.OverlayNG;
+import org.locationtech.jts.operation.overlayng.OverlayNGRobust;
+import org.locationtech.jts.operation.relateng.RelateNG;
+
+/**
+ * A geometry in a world in which 180° and -180° are one meridian: a cut there is not part of its boundary, and what
+ * lies on one side of the map lies on the other too.
+ *
+ * <p>The geometry is continued beyond ±180 by copies of its parts. Within ±180 that has the right interior, boundary
+ * and exterior; beyond, the copies end where the geometry does not. So two continued geometries are never compared with
+ * each other, but each with the interior and the boundary of the other one within ±180. No position there is moved, so
+ * no rounding changes a relation, and bands and caps need no rule of their own.
+ *
+ * <p>Takes an overlay to make, and four or more DE-9IM matrices to compare. Not thread-safe.
+ */
+final class WrappedGeometry {
+
+    private static final Envelope WORLD = new Envelope(-180, 180, -91, 91);
+
+    private final Geometry geometry;
+    private final Geometry continued;
+    private final RelateNG prepared;
+    /** The sides of its areas and the ends of its lines, if it has any. */
+    private final List<Geometry> boundary = new ArrayList<>();
+
+    /** @param geometry valid, within ±180 */
+    WrappedGeometry(Geometry geometry) {
+        this.geometry = geometry;
+        GeometryFactory factory = geometry.getFactory();
+        List<Geometry> parts = new ArrayList<>(parts(geometry)
+                .filter(part -> part.getDimension() < Dimension.A)
+                .flatMap(WrappedGeometry::withCopies)
+                .toList());
+        if (geometry.getDimension() == Dimension.A) {
+            Geometry area = OverlayNGRobust.union(parts(geometry)
+                    .filter(part -> part.getDimension() == Dimension.A)
+                    .flatMap(WrappedGeometry::withCopies)
+                    .toList());
+            parts(area).forEach(parts::add);
+            boundary.add(LineStringExtracter.getGeometry(
+                    OverlayNGRobust.overlay(area.getBoundary(), factory.toGeometry(WORLD), OverlayNG.INTERSECTION)));
+        }
+        continued = factory.buildGeometry(parts);
+        prepared = RelateNG.prepare(continued);
+        Point[] ends = parts(geometry)
+                .flatMap(part -> part instanceof LineString line
+                        ? Stream.of(line.getStartPoint(), line.getEndPoint())
+                        : Stream.empty())
+                .filter(end -> prepared.evaluate(end, "***0*****"))
+                .toArray(Point[]::new);
+        if (ends.length > 0) {
+            boundary.add(factory.createMultiPoint(ends));
+        }
+    }
+
+    private static Stream<Geometry> withCopies(Geometry part) {
+        return Stream.concat(
+                Stream.of(part),
+                Stream.of(-360, 360)
+                        .map(turn -> AffineTransformation.translationInstance(turn, 0)
+                                .transform(part))
+                        .filter(copy -> WORLD.intersects(copy.getEnvelopeInternal())));
+    }
+
+    /** The DE-9IM matrix of this geometry and the other, in this order. */
+    IntersectionMatrix relate(WrappedGeometry other) {
+        IntersectionMatrix matrix = locateIn(other);
+        IntersectionMatrix reverse = other.locateIn(this).transpose();
+        int one = matrix.get(INTERIOR, INTERIOR);
+        int another = reverse.get(INTERIOR, INTERIOR);
+        matrix.add(reverse);
+        if (Math.max(one, another) < Dimension.L) {
+            // they agree, but on single points at ±180, where the other side decides whether a line ends
+            boolean meet = Math.min(one, another) == Dimension.P || interiorsMeetAtAntimeridian(other);
+            matrix.set(INTERIOR, INTERIOR, meet ? Dimension.P : Dimension.FALSE);
+        }
+        matrix.set(EXTERIOR, EXTERIOR, Dimension.A);
+        return matrix;
+    }
+
+    /** The cells for this boundary, and for this interior with the other's interior and exterior. */
+    private IntersectionMatrix locateIn(WrappedGeometry other) {
+        IntersectionMatrix matrix = new IntersectionMatrix();
+        IntersectionMatrix whole = MixedCollections.areAmong(other.continued, geometry)
+                ? MixedCollections.relate(other.continued, geometry)
+                : other.prepared.evaluate(geometry);
+        matrix.set(INTERIOR, INTERIOR, whole.get(INTERIOR, INTERIOR));
+        matrix.set(INTERIOR, EXTERIOR, whole.get(EXTERIOR, INTERIOR));
+        for (Geometry part : boundary) {
+            IntersectionMatrix found = other.prepared.evaluate(part);
+            for (int location : new int[] {INTERIOR, BOUNDARY, EXTERIOR}) {
+                matrix.setAtLeast(
+                        BOUNDARY, location, Math.max(found.get(location, INTERIOR), found.get(location, BOUNDARY)));
+            }
+        }
+        return matrix;
+    }
+
+    private boolean interiorsMeetAtAntimeridian(WrappedGeometry other) {
+        return Stream.of(geometry, other.geometry)
+                .flatMap(each -> Arrays.stream(each.getCoordinates()))
+                .filter(position -> Antimeridian.isReachedBy(new Envelope(position)))
+                .map(geometry.getFactory()::createPoint)
+                .anyMatch(point -> hasInInterior(point) && other.hasInInterior(point));
+    }
+
+    private boolean hasInInterior(Point point) {
+        return prepared.evaluate(point, "0********");
+    }
+}
