@@ -1,5 +1,6 @@
 package io.hereabouts.resolver;
 
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -7,6 +8,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.MissingEntities;
 import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnknownReferences;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldChange;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -95,6 +98,11 @@ final class FaultyWorld implements WorldModel {
             throw new WorldUnavailableException("interrupted", e);
         }
         return world.missing(ids);
+    }
+
+    @Override
+    public List<UnknownCategory> unknownCategories(SortedSet<Category> categories) throws WorldUnavailableException {
+        return world.unknownCategories(categories);
     }
 
     @Override

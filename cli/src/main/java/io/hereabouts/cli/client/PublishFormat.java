@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Optional;
 
 /** Formats a received publication. */
 final class PublishFormat {
@@ -21,7 +23,21 @@ final class PublishFormat {
 
     static String text(Mqtt5Publish publish, boolean verbose) {
         String payload = new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
-        return verbose ? publish.getTopic() + " " + payload : payload;
+        if (!verbose) {
+            return payload;
+        }
+        String entity = property(publish.getUserProperties(), UserPropertyNames.DEFAULT.entity())
+                .map(id -> " [" + id + "]")
+                .orElse("");
+        return publish.getTopic() + entity + " " + payload;
+    }
+
+    /** The value of the first user property with this name. */
+    static Optional<String> property(Mqtt5UserProperties properties, String name) {
+        return properties.asList().stream()
+                .filter(property -> property.getName().toString().equals(name))
+                .map(property -> property.getValue().toString())
+                .findFirst();
     }
 
     /** One line of JSON; a payload that is not UTF-8 goes to {@code payloadBase64}. */

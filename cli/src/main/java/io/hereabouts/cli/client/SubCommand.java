@@ -9,9 +9,11 @@ import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserPropertiesBuilder;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.MqttOptions;
+import io.hereabouts.cli.common.Plural;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.replay.mqtt.MqttFailures;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
@@ -74,12 +76,15 @@ public final class SubCommand implements Callable<Integer> {
             description = "stop after this long; exit code 1 if -C is not reached")
     private int seconds;
 
-    @Option(names = "--for", paramLabel = "DURATION", description = "stop after this long, e.g. 20s; exit code 0")
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            description = "stop after this long, e.g. 20s; exit code 0 if it has subscribed")
     private @Nullable String duration;
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "print the topic name before the payload")
+            description = "print the topic name and [entity] before the payload")
     private boolean verbose;
 
     @Option(names = "--json", description = "print one JSON object per publication")
@@ -90,6 +95,7 @@ public final class SubCommand implements Callable<Integer> {
 
     private final CompletableFuture<Integer> end = new CompletableFuture<>();
     private final AtomicInteger received = new AtomicInteger();
+    private final CompletableFuture<Void> subscribed = new CompletableFuture<>();
 
     @Override
     public Integer call() throws Exception {
@@ -134,8 +140,13 @@ public final class SubCommand implements Callable<Integer> {
 
     private int await(Duration limit) throws Exception {
         try {
-            return end.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            // publications may come before the SUBACK
+            return end.thenCombine(subscribed, (code, done) -> code).get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
+            if (!subscribed.isDone()) {
+                throw new FailedException(
+                        "not subscribed: no SUBACK from " + mqtt.address() + " in time; run 'hereabouts doctor'");
+            }
             return count > 0 && received.get() < count && duration == null ? 1 : 0;
         } catch (ExecutionException e) {
             throw new FailedException("refused: " + MqttFailures.of(e));
@@ -143,18 +154,25 @@ public final class SubCommand implements Callable<Integer> {
     }
 
     private void send(Mqtt5AsyncClient client, Mqtt5Subscribe subscribe) {
-        client.subscribe(subscribe)
-                .thenRun(() -> {
-                    spec.commandLine().getErr().println("subscribed");
-                    spec.commandLine().getErr().flush();
-                })
-                .exceptionally(e -> {
-                    // if the connection was lost meanwhile, the next one subscribes
-                    if (!(e.getCause() instanceof MqttSessionExpiredException)) {
-                        end.completeExceptionally(e);
-                    }
-                    return null;
-                });
+        client.subscribe(subscribe).thenAccept(suback -> report(client, suback)).exceptionally(e -> {
+            // if the connection was lost meanwhile, the next one subscribes
+            if (!(e.getCause() instanceof MqttSessionExpiredException)) {
+                end.completeExceptionally(e);
+                subscribed.completeExceptionally(e);
+            }
+            return null;
+        });
+    }
+
+    private void report(Mqtt5AsyncClient client, Mqtt5SubAck suback) {
+        PrintWriter err = spec.commandLine().getErr();
+        String entities = PublishFormat.property(suback.getUserProperties(), UserPropertyNames.ENTITIES)
+                .map(number -> ": " + Plural.entities(Long.parseLong(number)))
+                .orElse("");
+        err.println("subscribed as " + client.getConfig().getClientIdentifier().orElseThrow() + entities);
+        suback.getReasonString().ifPresent(warning -> err.println("warning: " + warning));
+        err.flush();
+        subscribed.complete(null);
     }
 
     private void print(Mqtt5Publish publish) {

@@ -3,6 +3,7 @@ package io.hereabouts.cli.world;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
+import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldSource;
@@ -13,6 +14,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.exporting.GeoJsonExport;
 import io.hereabouts.resolver.exporting.NeighborhoodPicture;
 import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -79,6 +81,10 @@ public final class ResolveCommand implements Callable<Integer> {
                 draw(svg, descriptor, resolution, world.world());
             }
             print(descriptor, resolution, world.world());
+            String warning = UnknownCategory.warning(UnknownCategory.in(descriptor, resolution, world.world()));
+            if (!warning.isEmpty()) {
+                spec.commandLine().getErr().println("warning: " + warning);
+            }
             return 0;
         } catch (UnresolvableException e) {
             throw new InputException(file + ": " + e.getMessage());
@@ -122,11 +128,11 @@ public final class ResolveCommand implements Callable<Integer> {
         } else {
             for (int i = 0; i < stages.size(); i++) {
                 String selected = descriptor.select().contains(i) ? ", selected" : "";
-                out.println("stage " + i + ": " + stages.get(i).size() + " entities" + selected);
+                out.println("stage " + i + ": " + Plural.entities(stages.get(i).size()) + selected);
                 stages.get(i).forEach(id -> out.println("  " + id));
             }
             out.println("neighborhood " + descriptor.id() + ": "
-                    + resolution.selected().size() + " entities, world version " + resolution.worldVersion());
+                    + Plural.entities(resolution.selected().size()) + ", world version " + resolution.worldVersion());
         }
     }
 

@@ -26,13 +26,16 @@ import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.bridge.subscription.PendingFilter;
 import io.hereabouts.bridge.subscription.PendingFilter.Verdict;
 import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,7 +67,8 @@ final class SubscribeInterceptor implements ClientInterceptor {
     /** The user property by which the authorizer, which gets one topic filter at a time, knows its SUBSCRIBE. */
     private static final String PACKET_ID = ClientQueues.TAG_PROPERTY;
 
-    private record Subscribe(List<PendingFilter> filters, Iterator<PendingFilter> toAuthorize) {}
+    private record Subscribe(
+            List<PendingFilter> filters, Iterator<PendingFilter> toAuthorize, Optional<NeighborhoodId> neighborhood) {}
 
     private final EdgeRuntime runtime;
     private final Security security;
@@ -115,17 +119,22 @@ final class SubscribeInterceptor implements ClientInterceptor {
         public void onInboundSubscribe(SubscribeInboundInput input, SubscribeInboundOutput output) {
             List<ModifiableSubscription> filters = output.getSubscribePacket().getSubscriptions();
             List<PendingFilter> pending = new ArrayList<>();
+            Optional<NeighborhoodId> neighborhood = Optional.empty();
             try {
                 List<SubscribeRules.Decision> decisions = rules.decide(input.getSubscribePacket());
                 for (int i = 0; i < filters.size(); i++) {
                     pending.add(begin(decisions.get(i), filters.get(i)));
+                    if (decisions.get(i) instanceof SubscribeRules.Serve serve
+                            && serve.wanted().name().isPresent()) {
+                        neighborhood = Optional.of(serve.wanted().neighborhood());
+                    }
                 }
             } catch (RuntimeException e) {
                 LOG.error("Failed to process a SUBSCRIBE from client {}", connection.client, e);
                 pending = Collections.nCopies(filters.size(), PendingFilter.decided(INTERNAL_ERROR));
             }
             int packetId = input.getSubscribePacket().getPacketId();
-            unanswered.put(packetId, new Subscribe(pending, pending.iterator()));
+            unanswered.put(packetId, new Subscribe(pending, pending.iterator(), neighborhood));
             ModifiableUserProperties properties = output.getSubscribePacket().getUserProperties();
             properties.removeName(PACKET_ID);
             properties.addUserProperty(PACKET_ID, String.valueOf(packetId));
@@ -203,22 +212,33 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     && subscribe.filters().stream()
                             .anyMatch(filter -> filter.beforeSuback().isPresent())) {
                 List<SubackReasonCode> codes = input.getSubackPacket().getReasonCodes();
-                addWarnings(subscribe.filters(), output.getSubackPacket());
+                Async<SubackOutboundOutput> held = output.async(SLACK);
                 subscriptions.acknowledge(
-                        subscribe.filters(),
-                        i -> i < codes.size() && GRANTED.contains(codes.get(i)),
-                        output.async(SLACK)::resume);
+                        subscribe.filters(), i -> i < codes.size() && GRANTED.contains(codes.get(i)), () -> {
+                            describe(subscribe, held.getOutput().getSubackPacket());
+                            held.resume();
+                        });
             }
         }
 
-        /** HiveMQ's reason string has only the reasons of refused topic filters. */
-        private static void addWarnings(List<PendingFilter> filters, ModifiableSubackPacket suback) {
-            Stream<String> warnings = filters.stream()
+        /**
+         * Adds the size of the neighborhood, and the warnings: HiveMQ's reason string has only the reasons of refused
+         * topic filters. For the edge's thread.
+         */
+        private void describe(Subscribe subscribe, ModifiableSubackPacket suback) {
+            Stream.Builder<String> reasons = Stream.builder();
+            suback.getReasonString().ifPresent(reasons);
+            subscribe.filters().stream()
                     .map(filter -> filter.verdict().getNow(INTERNAL_ERROR))
-                    .filter(verdict -> verdict.code() == ReasonCode.SUCCESS
-                            && !verdict.reason().isEmpty())
-                    .map(Verdict::reason);
-            String text = Stream.concat(suback.getReasonString().stream(), warnings)
+                    .filter(verdict -> verdict.code() == ReasonCode.SUCCESS)
+                    .map(Verdict::reason)
+                    .forEach(reasons);
+            subscribe.neighborhood().ifPresent(neighborhood -> statuses.describe(neighborhood, (warning, entities) -> {
+                reasons.add(warning);
+                suback.getUserProperties().addUserProperty(UserPropertyNames.ENTITIES, String.valueOf(entities));
+            }));
+            String text = reasons.build()
+                    .filter(reason -> !reason.isEmpty())
                     .distinct()
                     .collect(Collectors.joining("; "));
             if (!text.isEmpty()) {

@@ -17,15 +17,17 @@ import java.util.List;
  * @param worldVersion the version of the world that its spatial filter was made from
  * @param missing references that the world does not have any more
  * @param reason why it could not be resolved again; empty if it was
+ * @param warning about categories that no entity has; empty if there are none
  */
-@JsonPropertyOrder({"neighborhood", "state", "entities", "worldVersion", "missing", "reason"})
+@JsonPropertyOrder({"neighborhood", "state", "entities", "worldVersion", "missing", "reason", "warning"})
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 record Status(
         @JsonSerialize(using = ToStringSerializer.class) NeighborhoodId neighborhood,
         int entities,
         long worldVersion,
         List<String> missing,
-        String reason) {
+        String reason,
+        String warning) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -63,6 +63,11 @@ final class StatusBoard {
         }
     }
 
+    /** The last status of a neighborhood that this edge holds. */
+    Optional<Status> of(NeighborhoodId neighborhood) {
+        return Optional.ofNullable(known.get(neighborhood));
+    }
+
     /** The subscription is served from now on. */
     public void subscribed(Subscription subscription) {
         send(subscription);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,11 +82,22 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         return board.sent();
     }
 
+    /** Passes on the warning, or empty, and the number of entities of a neighborhood, if this edge holds it. */
+    public void describe(NeighborhoodId neighborhood, ObjIntConsumer<String> to) {
+        board.of(neighborhood).ifPresent(status -> to.accept(status.warning(), status.entities()));
+    }
+
     /** Records the status in a resolver's answer. To be called while the request is still open. */
     public void resolved(Resolved answer) {
         NeighborhoodId neighborhood = subscriptions.requested(answer.getRequestId());
         if (neighborhood != null && answer.getReasonCode() == ReasonCode.SUCCESS.code()) {
-            board.resolved(new Status(neighborhood, answer.getEntityCount(), answer.getWorldVersion(), List.of(), ""));
+            board.resolved(new Status(
+                    neighborhood,
+                    answer.getEntityCount(),
+                    answer.getWorldVersion(),
+                    List.of(),
+                    "",
+                    answer.getReasonString()));
         }
     }
 
@@ -97,7 +109,8 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
                     status.getEntityCount(),
                     status.getWorldVersion(),
                     status.getMissing(),
-                    status.getFailure()));
+                    status.getFailure(),
+                    status.getWarning()));
         } catch (IllegalArgumentException e) {
             throw new UndecodableException("status: " + e.getMessage());
         }

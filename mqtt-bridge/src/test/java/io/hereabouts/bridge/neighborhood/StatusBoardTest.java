@@ -63,8 +63,8 @@ class StatusBoardTest {
         serve("c", "air", "there");
         told.clear();
 
-        board.changed(new Status(N, 2, 8, List.of("zone/1"), ""));
-        board.changed(new Status(N, 2, 8, List.of("zone/1"), ""));
+        board.changed(new Status(N, 2, 8, List.of("zone/1"), "", ""));
+        board.changed(new Status(N, 2, 8, List.of("zone/1"), "", ""));
 
         assertThat(told)
                 .hasSize(2)
@@ -79,7 +79,7 @@ class StatusBoardTest {
         want("c", ALL);
         serve("c", "air", "here");
 
-        board.changed(new Status(N, 2, 8, List.of(), "too many"));
+        board.changed(new Status(N, 2, 8, List.of(), "too many", ""));
 
         assertThat(told)
                 .singleElement()
@@ -91,7 +91,7 @@ class StatusBoardTest {
     @Test
     void shouldNotLetAnAnswerHideThatAReferenceIsGone() {
         serve("c", "air", "here");
-        board.changed(new Status(N, 2, 8, List.of("zone/1"), ""));
+        board.changed(new Status(N, 2, 8, List.of("zone/1"), "", ""));
         board.resolved(status(2, 8));
 
         want("c", ALL);
@@ -104,7 +104,7 @@ class StatusBoardTest {
         serve("c", "air", "here");
         want("c", ALL);
         want("d", ALL);
-        board.changed(new Status(SAME_HANDLE, 1, 8, List.of(), ""));
+        board.changed(new Status(SAME_HANDLE, 1, 8, List.of(), "", ""));
         board.unsubscribe("c", ALL.value());
         board.changed(status(1, 8));
         want("c", TopicFilter.parse("$hereabouts/neighborhoods/here"));
@@ -172,6 +172,6 @@ class StatusBoardTest {
     }
 
     private static Status status(int entities, long worldVersion) {
-        return new Status(N, entities, worldVersion, List.of(), "");
+        return new Status(N, entities, worldVersion, List.of(), "", "");
     }
 }

@@ -68,7 +68,7 @@ final class DecisionBuilder {
             // As long as the references are unchecked, it comes later
             statuses.add(status(n, Set.of(interest.edge())));
         }
-        reply(new Reply(request, outcome, n.worldVersion, n.total, null));
+        reply(new Reply(request, outcome, n.worldVersion, n.total, n.warning, null));
     }
 
     /** Removes the interest from all partitions. */
@@ -79,7 +79,10 @@ final class DecisionBuilder {
     /** Replaces the neighborhood's slices by those of the filter, and puts its interests where the slices are. */
     void install(Neighborhood n, SpatialFilter filter) {
         BitSet concerned = filter.partitions();
-        boolean changed = filter.digest() != n.digest || !filter.unknown().equals(n.unknown) || !n.failure.isEmpty();
+        boolean changed = filter.digest() != n.digest
+                || !filter.unknown().equals(n.unknown)
+                || !filter.warning().equals(n.warning)
+                || !n.failure.isEmpty();
         if (filter.digest() != n.digest || !concerned.equals(n.slices)) {
             filter.slices().forEach(slice -> write(new Write.PutSlice(n.id, epochVersion, filter, slice)));
         }
@@ -99,6 +102,7 @@ final class DecisionBuilder {
         n.footprint = filter.footprint();
         n.total = filter.total();
         n.unknown = filter.unknown();
+        n.warning = filter.warning();
         n.unchecked = false;
         n.failure = "";
         n.failures = 0;
@@ -125,7 +129,7 @@ final class DecisionBuilder {
     }
 
     private static StatusUpdate status(Neighborhood n, Set<EdgeId> edges) {
-        return new StatusUpdate(n.id, edges, n.worldVersion, n.total, n.unknown, n.failure);
+        return new StatusUpdate(n.id, edges, n.worldVersion, n.total, n.unknown, n.failure, n.warning);
     }
 
     private void dropElsewhere(Interest interest, @Nullable BitSet at, BitSet concerned) {

@@ -118,7 +118,8 @@ public final class FilterWriter implements AutoCloseable {
                     status.worldVersion(),
                     status.entityCount(),
                     status.missing().stream().map(EntityId::value).toList(),
-                    status.failure());
+                    status.failure(),
+                    status.warning());
             status.edges().forEach(edge -> replies.sendStatus(edge, record));
         }
     }
@@ -141,7 +142,7 @@ public final class FilterWriter implements AutoCloseable {
         return new Resolved(
                 request.requestId(),
                 ReasonCode.SUCCESS.code(),
-                "",
+                reply.warning(),
                 reply.worldVersion(),
                 reply.entityCount(),
                 positions,

@@ -53,6 +53,9 @@ final class Neighborhood {
     List<EntityId> unknown = List.of();
     /** Why it could not be resolved again; empty if what is in the slices is up to date, as far as is known. */
     String failure = "";
+    /** See {@link SpatialFilter#warning}; empty until this owner has resolved it. */
+    String warning = "";
+
     /** How often it could not be resolved again since it last could. */
     int failures;
     /** Null until this owner has resolved it, or had to estimate what it depends on. */

@@ -9,9 +9,16 @@ import org.jspecify.annotations.Nullable;
  * @param outcome what became of it
  * @param worldVersion of the neighborhood's spatial filter, 0 if refused
  * @param entityCount of the neighborhood, 0 if refused
+ * @param warning see {@link SpatialFilter#warning}, empty if refused
  * @param refusal null if active
  */
-record Reply(Request request, Outcome outcome, long worldVersion, int entityCount, @Nullable Refusal refusal) {
+record Reply(
+        Request request,
+        Outcome outcome,
+        long worldVersion,
+        int entityCount,
+        String warning,
+        @Nullable Refusal refusal) {
 
     /** What became of a request; the lower-case name is the tag of the counter. */
     enum Outcome {
@@ -26,6 +33,6 @@ record Reply(Request request, Outcome outcome, long worldVersion, int entityCoun
     }
 
     static Reply refused(Request request, Refusal refusal) {
-        return new Reply(request, Outcome.REFUSED, 0, 0, refusal);
+        return new Reply(request, Outcome.REFUSED, 0, 0, "", refusal);
     }
 }

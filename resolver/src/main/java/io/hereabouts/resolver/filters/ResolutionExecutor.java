@@ -1,8 +1,11 @@
 package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.filters.Decision.Resolve;
 import io.hereabouts.resolver.world.Footprint;
+import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -99,7 +102,9 @@ public final class ResolutionExecutor implements AutoCloseable {
         String descriptor = resolve.descriptor();
         SpatialFilter filter;
         try {
-            filter = SpatialFilter.of(world.resolve(PARSER.parse(descriptor), resolve.unknown()), partitions);
+            NeighborhoodDescriptor parsed = PARSER.parse(descriptor);
+            Resolution resolution = world.resolve(parsed, resolve.unknown());
+            filter = SpatialFilter.of(resolution, partitions).warningOf(unknownCategories(parsed, resolution));
             if (filter.largestSliceBytes() > MAX_SLICE_BYTES) {
                 throw new TooLargeException("$: the neighborhood's " + filter.total() + " entities need "
                         + filter.largestSliceBytes() + " bytes in one partition, the limit is " + MAX_SLICE_BYTES);
@@ -133,6 +138,16 @@ public final class ResolutionExecutor implements AutoCloseable {
         }
         metrics.resolution("resolved", Duration.ofNanos(System.nanoTime() - begin));
         resolved.accept(filter);
+    }
+
+    /** A neighborhood is not refused for want of a warning. */
+    private List<UnknownCategory> unknownCategories(NeighborhoodDescriptor descriptor, Resolution resolution) {
+        try {
+            return UnknownCategory.in(descriptor, resolution, world);
+        } catch (WorldUnavailableException e) {
+            LOG.info("Failed to check the categories of neighborhood {}: {}", descriptor.id(), e.getMessage());
+            return List.of();
+        }
     }
 
     private void refuse(String outcome, long begin, ReasonCode code, Throwable cause, Consumer<Refusal> refused) {

@@ -3,6 +3,7 @@ package io.hereabouts.resolver.filters;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.resolver.world.Footprint;
 import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.SliceIds;
 import java.nio.ByteBuffer;
@@ -23,9 +24,16 @@ import java.util.TreeMap;
  * @param digest of the slices: eight bytes of their SHA-256, odd and so never 0
  * @param unknown references that the world does not have and that were left out
  * @param footprint what of the world it depends on
+ * @param warning for subscribers, about categories that no entity has; empty if there are none
  */
 record SpatialFilter(
-        long worldVersion, int total, List<Slice> slices, long digest, List<EntityId> unknown, Footprint footprint) {
+        long worldVersion,
+        int total,
+        List<Slice> slices,
+        long digest,
+        List<EntityId> unknown,
+        Footprint footprint,
+        String warning) {
 
     /**
      * A partition's share.
@@ -60,7 +68,19 @@ record SpatialFilter(
                 slices,
                 digest(slices),
                 resolution.unknown(),
-                resolution.footprint());
+                resolution.footprint(),
+                "");
+    }
+
+    /** This filter with a warning, which the first entity of such a category ends, wherever it lies. */
+    SpatialFilter warningOf(List<UnknownCategory> categories) {
+        if (categories.isEmpty()) {
+            return this;
+        }
+        Footprint wider =
+                footprint.and(categories.stream().map(UnknownCategory::category).toList());
+        return new SpatialFilter(
+                worldVersion, total, slices, digest, unknown, wider, UnknownCategory.warning(categories));
     }
 
     private static long digest(List<Slice> slices) {

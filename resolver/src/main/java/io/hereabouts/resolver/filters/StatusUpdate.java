@@ -14,6 +14,7 @@ import java.util.Set;
  * @param entityCount of its spatial filter
  * @param missing references that are gone and were left out
  * @param failure why it could not be resolved again, so that its spatial filter is an older one; empty if it was
+ * @param warning see {@link SpatialFilter#warning}
  */
 record StatusUpdate(
         NeighborhoodId neighborhood,
@@ -21,7 +22,8 @@ record StatusUpdate(
         long worldVersion,
         int entityCount,
         List<EntityId> missing,
-        String failure) {
+        String failure,
+        String warning) {
 
     StatusUpdate {
         edges = Set.copyOf(edges);

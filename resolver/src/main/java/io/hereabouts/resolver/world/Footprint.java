@@ -3,6 +3,7 @@ package io.hereabouts.resolver.world;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +18,7 @@ import org.locationtech.jts.geom.Envelope;
  * references count. Immutable.
  *
  * @param named entities that the descriptor names as references, whether they exist or not
- * @param reaches of the stages, by stage index
+ * @param reaches of the stages, by stage index; then those added by {@link #and}
  */
 public record Footprint(Set<EntityId> named, List<Reach> reaches) {
 
@@ -64,6 +65,13 @@ public record Footprint(Set<EntityId> named, List<Reach> reaches) {
         Set<EntityId> named = new HashSet<>();
         descriptor.stages().forEach(stage -> named.addAll(stage.named()));
         return named;
+    }
+
+    /** This footprint, and every entity of these categories. */
+    public Footprint and(List<Category> categories) {
+        List<Reach> more = new ArrayList<>(reaches);
+        more.add(new Reach(categories, true, List.of()));
+        return new Footprint(named, more);
     }
 
     /** False if resolving again after the change gives the same. */

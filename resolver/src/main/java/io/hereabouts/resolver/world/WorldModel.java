@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.world;
 
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
@@ -54,6 +56,9 @@ public interface WorldModel extends AutoCloseable {
 
     /** Which of these the newest version does not have; however many they are, it is asked once. */
     MissingEntities missing(Set<EntityId> ids) throws WorldUnavailableException;
+
+    /** Those of these categories that select no entity of the newest version; see {@link UnknownCategory#among}. */
+    List<UnknownCategory> unknownCategories(SortedSet<Category> categories) throws WorldUnavailableException;
 
     /** The entity with this id in the newest version, or empty if there is none. */
     Optional<PhysicalEntity> entity(EntityId id) throws WorldUnavailableException;

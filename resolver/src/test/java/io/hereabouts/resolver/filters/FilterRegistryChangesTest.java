@@ -10,17 +10,20 @@ import static io.hereabouts.resolver.filters.SampleFilters.request;
 import static io.hereabouts.resolver.filters.SampleFilters.without;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.resolver.ownership.InputOffset;
+import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnknownReferences;
 import io.hereabouts.resolver.world.WorldChange;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -164,7 +167,7 @@ class FilterRegistryChangesTest {
 
         assertThat(decision.statuses())
                 .containsExactly(new StatusUpdate(
-                        ID, Set.of(EdgeId.of("e"), EdgeId.of("f")), 2, 1, List.of(EntityId.of("zone/gone")), ""));
+                        ID, Set.of(EdgeId.of("e"), EdgeId.of("f")), 2, 1, List.of(EntityId.of("zone/gone")), "", ""));
     }
 
     @Test
@@ -173,14 +176,14 @@ class FilterRegistryChangesTest {
 
         assertThat(registry.refused(ID, new Refusal(ReasonCode.QUOTA_EXCEEDED, "too many"), 1_000)
                         .statuses())
-                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 1, 2, List.of(), "too many"));
+                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 1, 2, List.of(), "too many", ""));
         registry.due(6_000);
         assertThat(registry.refused(ID, new Refusal(ReasonCode.QUOTA_EXCEEDED, "too many"), 6_000)
                         .statuses())
                 .isEmpty();
         registry.due(16_000);
         assertThat(registry.resolved(ID, filter(2, "here", 0, 1), 16_000).statuses())
-                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 2, 2, List.of(), ""));
+                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 2, 2, List.of(), "", ""));
     }
 
     @Test
@@ -252,5 +255,21 @@ class FilterRegistryChangesTest {
         registry.join(request(ID, 1), "a");
         registry.resolved(ID, filter(0, 1), 0);
         registry.changed(change(2, "here"), 0);
+    }
+
+    @Test
+    void shouldWarnOfAnUnknownCategoryUntilAnEntityHasIt() {
+        FilterRegistry warning = SampleFilters.registry(new FilterInventory(id -> true), 1);
+        List<UnknownCategory> unknown = List.of(new UnknownCategory(Category.of("later"), Optional.empty()));
+        warning.join(request(ID, 1), "a");
+
+        assertThat(warning.resolved(ID, filter(1, "here").warningOf(unknown), 0).replies())
+                .extracting(Reply::warning)
+                .containsExactly("no entity has the category 'later'");
+
+        assertThat(warning.changed(change(2, "later"), 0).affected()).isEqualTo(1);
+        assertThat(warning.resolved(ID, filter(2, "here"), 0).statuses())
+                .extracting(StatusUpdate::warning)
+                .containsExactly("");
     }
 }

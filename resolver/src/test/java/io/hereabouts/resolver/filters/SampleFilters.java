@@ -49,7 +49,8 @@ final class SampleFilters {
                 filter.slices(),
                 filter.digest(),
                 List.of(EntityId.of(reference)),
-                filter.footprint());
+                filter.footprint(),
+                filter.warning());
     }
 
     static Request request(NeighborhoodId id, long requestId) {

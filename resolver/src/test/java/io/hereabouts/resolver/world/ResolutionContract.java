@@ -3,11 +3,15 @@ package io.hereabouts.resolver.world;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.world.UnresolvableException.Reason;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,6 +69,38 @@ public abstract class ResolutionContract extends WorldFixture {
                 .containsExactly("zone");
         assertThat(resolve(stage("zone", List.of("kiosk"), "{\"relation\":\"relate\",\"pattern\":\"FF*FF****\"}")))
                 .containsExactly("outside");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kiosks,       kiosks,     kiosk",
+        "Kiosk,        Kiosk,      kiosk",
+        "roads,        roads,      road",
+        "road/maj0r,   road/maj0r, road/major",
+        "primary,      primary,    road/major/primary",
+        "kiosk zones,  zones,      zone",
+        "hospital,     hospital,"
+    })
+    void shouldNameACategoryThatNoEntityHasAndTheNearest(String categories, String unknown, @Nullable String nearest)
+            throws Exception {
+        smallTown();
+
+        assertThat(unknownCategories(List.of(categories.split(" ", -1))))
+                .containsExactly(new UnknownCategory(
+                        Category.of(unknown), Optional.ofNullable(nearest).map(Category::of)));
+    }
+
+    @Test
+    void shouldKnowACategoryWhoseEntitiesLieElsewhereOrBelowIt() throws Exception {
+        smallTown();
+
+        assertThat(unknownCategories(List.of("roadside"))).isEmpty();
+        assertThat(unknownCategories(List.of("road/major", "zone"))).isEmpty();
+    }
+
+    private List<UnknownCategory> unknownCategories(List<String> categories) throws Exception {
+        NeighborhoodDescriptor descriptor = PARSER.parse(stage("zone", categories, "{\"relation\":\"intersects\"}"));
+        return UnknownCategory.in(descriptor, world.resolve(descriptor), world);
     }
 
     @Test

@@ -18,6 +18,9 @@ public record UserPropertyNames(String neighborhood, String neighborhoodId, Stri
     public static final UserPropertyNames DEFAULT =
             new UserPropertyNames("neighborhood", "neighborhood-id", "entity", "publication-id");
 
+    /** SUBACK: how many entities the neighborhood has. Clients may use the name in other packets. */
+    public static final String ENTITIES = "entities";
+
     public UserPropertyNames {
         List<String> names = List.of(neighborhood, neighborhoodId, entity, publicationId);
         if (names.stream().anyMatch(String::isBlank)

@@ -78,7 +78,7 @@ final class Records {
                 new SessionClaim(text(r), text(r), number(r), r.nextBoolean() ? null : text(r), r.nextBoolean());
             case SchemaIds.EDGE_REMOVAL -> new EdgeRemoval(text(r), text(r));
             case SchemaIds.NEIGHBORHOOD_STATUS ->
-                new NeighborhoodStatus(text(r), number(r), integer(r), list(r, () -> text(r)), text(r));
+                new NeighborhoodStatus(text(r), number(r), integer(r), list(r, () -> text(r)), text(r), text(r));
             case SchemaIds.PARTITION_EXPANSION_STATE ->
                 new PartitionExpansionState(integer(r), integer(r), integer(r), integer(r), r.nextBoolean());
             default -> throw new IllegalArgumentException("kind " + kind);

@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.world.memory;
 
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -9,6 +10,7 @@ import io.hereabouts.resolver.world.MissingEntities;
 import io.hereabouts.resolver.world.NeighborhoodSearch;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnknownReferences;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldChange;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -61,6 +64,11 @@ public final class InMemoryWorld implements WorldModel {
         return new MissingEntities(
                 world.version(),
                 ids.stream().filter(id -> world.entity(id) == null).collect(Collectors.toSet()));
+    }
+
+    @Override
+    public List<UnknownCategory> unknownCategories(SortedSet<Category> categories) {
+        return UnknownCategory.among(categories, newest.categories());
     }
 
     @Override

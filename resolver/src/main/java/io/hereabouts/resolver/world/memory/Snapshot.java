@@ -117,6 +117,10 @@ final class Snapshot implements WorldView<RuntimeException> {
         return byId.get(id);
     }
 
+    Set<Category> categories() {
+        return byCategory.keySet();
+    }
+
     Collection<PhysicalEntity> entities() {
         return byId.values();
     }

@@ -10,6 +10,7 @@ import io.hereabouts.resolver.world.MissingEntities;
 import io.hereabouts.resolver.world.NeighborhoodSearch;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnknownReferences;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldChange;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -45,6 +47,15 @@ public final class PostgisWorld implements WorldModel {
 
     private static final String MISSING = "SELECT asked.id FROM unnest(?::text[]) AS asked(id)"
             + " WHERE NOT EXISTS (SELECT FROM hereabouts.entity AS e WHERE e.id = asked.id)";
+
+    /** Materialized, so that the index is used: a plain EXISTS reads the table up to the first entity that matches. */
+    private static final String CATEGORIES_IF_ANY_IS_UNKNOWN =
+            """
+            SELECT ARRAY(SELECT DISTINCT unnest(categories) FROM (SELECT DISTINCT categories FROM hereabouts.entity) e)
+            FROM unnest(?::text[]) AS asked(category)
+            WHERE (WITH e AS MATERIALIZED (SELECT FROM hereabouts.entity WHERE selectors @> ARRAY[asked.category])
+                   SELECT true FROM e LIMIT 1) IS NULL
+            LIMIT 1""";
 
     private final Transactions transactions;
     private final VersionListener listener;
@@ -147,6 +158,20 @@ public final class PostgisWorld implements WorldModel {
                 }
             }
             return new MissingEntities(version(connection), missing);
+        });
+    }
+
+    /** Costs an index lookup for each category, and a scan of the table only if one is unknown. */
+    @Override
+    public List<UnknownCategory> unknownCategories(SortedSet<Category> categories) throws WorldUnavailableException {
+        Object[] asked = categories.stream().map(Category::path).toArray();
+        return read(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(CATEGORIES_IF_ANY_IS_UNKNOWN)) {
+                statement.setArray(1, connection.createArrayOf("text", asked));
+                try (ResultSet row = statement.executeQuery()) {
+                    return row.next() ? UnknownCategory.among(categories, categories(row.getArray(1))) : List.of();
+                }
+            }
         });
     }
 

@@ -1,0 +1,87 @@
+package io.hereabouts.resolver.world;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.text.Spelling;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A category that selects no entity of the world. A descriptor may name it, since its entities may come later; more
+ * often it is misspelled. Immutable.
+ *
+ * @param nearest the category of the world that is spelled most like it; empty if none is similar
+ */
+public record UnknownCategory(Category category, Optional<Category> nearest) {
+
+    /** Bounds the search for suggestions, and the length of a warning. */
+    private static final int MAX_REPORTED = 5;
+
+    /** The unknown categories of a resolved descriptor. Asks the world only where the resolution does not tell. */
+    public static List<UnknownCategory> in(NeighborhoodDescriptor descriptor, Resolution resolution, WorldModel world)
+            throws WorldUnavailableException {
+        SortedSet<Category> doubtful = new TreeSet<>();
+        for (int i = 0; i < descriptor.stages().size(); i++) {
+            List<Category> categories = descriptor.stages().get(i).categories();
+            if (categories.size() > 1 || resolution.stages().get(i).isEmpty()) {
+                doubtful.addAll(categories);
+            }
+        }
+        return doubtful.isEmpty() ? List.of() : world.unknownCategories(doubtful);
+    }
+
+    /** The first five of {@code asked} that select none of {@code existing}; O(asked · existing). */
+    public static List<UnknownCategory> among(SortedSet<Category> asked, Collection<Category> existing) {
+        return asked.stream()
+                .filter(category -> existing.stream().noneMatch(category::selects))
+                .limit(MAX_REPORTED)
+                .map(category -> new UnknownCategory(category, nearest(category, existing)))
+                .toList();
+    }
+
+    /** One line about all of them; empty if there are none. */
+    public static String warning(List<UnknownCategory> unknown) {
+        return unknown.stream()
+                .map(each -> "no entity has the category '" + each.category + "'"
+                        + each.nearest
+                                .map(near -> " (did you mean '" + near + "'?)")
+                                .orElse(""))
+                .collect(Collectors.joining("; "));
+    }
+
+    private static Optional<Category> nearest(Category unknown, Collection<Category> existing) {
+        // also without the upper levels: 'motorway' may mean road/major/motorway
+        Map<String, Category> spellings = new TreeMap<>();
+        existing.stream()
+                .flatMap(UnknownCategory::withParents)
+                .distinct()
+                .sorted(Comparator.comparingInt(category -> category.path().length()))
+                .forEach(category ->
+                        suffixes(category.path()).forEach(suffix -> spellings.putIfAbsent(suffix, category)));
+        String word = unknown.path();
+        return Spelling.nearest(word, spellings.keySet(), Math.max(1, word.length() / 3))
+                .map(spellings::get);
+    }
+
+    private static Stream<Category> withParents(Category category) {
+        String path = category.path();
+        return Stream.concat(Stream.of(category), slashes(path).mapToObj(at -> Category.of(path.substring(0, at))));
+    }
+
+    private static Stream<String> suffixes(String path) {
+        return Stream.concat(Stream.of(path), slashes(path).mapToObj(at -> path.substring(at + 1)));
+    }
+
+    private static IntStream slashes(String path) {
+        return IntStream.range(0, path.length()).filter(at -> path.charAt(at) == '/');
+    }
+}
