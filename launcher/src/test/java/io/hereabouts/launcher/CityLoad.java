@@ -92,7 +92,9 @@ final class CityLoad implements AutoCloseable {
         Map<String, Long> drops = new HashMap<>();
         for (Counter counter : metrics.find("hereabouts.edge.dropped").counters()) {
             String reason = String.valueOf(counter.getId().getTag("reason"));
-            if (!reason.equals("kafka") && !"0".equals(counter.getId().getTag("qos"))) {
+            if (counter.count() > 0
+                    && !reason.equals("kafka")
+                    && !"0".equals(counter.getId().getTag("qos"))) {
                 drops.merge(reason, (long) counter.count(), Long::sum);
             }
         }

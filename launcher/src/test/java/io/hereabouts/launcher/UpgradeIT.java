@@ -139,7 +139,7 @@ class UpgradeIT {
         Map<String, Long> drops = new HashMap<>();
         for (ChildProcess edge : edges) {
             new Http(edge.port("http")).metrics().forEach((name, count) -> {
-                if (name.startsWith("hereabouts_edge_dropped_total") && !name.contains("qos=\"0\"")) {
+                if (count > 0 && name.startsWith("hereabouts_edge_dropped_total") && !name.contains("qos=\"0\"")) {
                     drops.merge(name, count.longValue(), Long::sum);
                 }
             });

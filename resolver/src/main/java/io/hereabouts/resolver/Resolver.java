@@ -1,5 +1,6 @@
 package io.hereabouts.resolver;
 
+import io.hereabouts.resolver.expiry.EdgeExpiry;
 import io.hereabouts.resolver.filters.FilterMetrics;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.feed.EntitiesFeed;
@@ -51,6 +52,7 @@ public final class Resolver implements AutoCloseable, HealthCheck {
             ResolverConfig config, WorldModel world, Optional<EntitiesFeed> feed, MeterRegistry meters)
             throws InterruptedException {
         FilterMetrics metrics = new FilterMetrics(meters);
+        EdgeExpiry.registerCounters(meters);
         return new Resolver(PerGeneration.start(
                 "hereabouts-resolver", config.kafka(), config.topics(), new PerGeneration.Parts<>() {
                     @Override

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a router counts. Thread-safe. */
+/** What a router counts; every counter is registered at 0. Thread-safe. */
 final class RouterMetrics {
 
     private final MeterRegistry registry;
@@ -31,6 +32,8 @@ final class RouterMetrics {
     private final Counter rerouted;
     private final Counter groupGone;
     private final Counter retention;
+    private final Counter skipped;
+    private final Counter died;
     private final Timer loads;
     private final Set<FilterStore> open = ConcurrentHashMap.newKeySet();
     /** Records of {@code filters} that a load has yet to read, by partition. */
@@ -50,6 +53,9 @@ final class RouterMetrics {
         this.rerouted = registry.counter("hereabouts.router.rerouted");
         this.groupGone = dropped(DropReason.GROUP_GONE);
         this.retention = dropped(DropReason.RETENTION);
+        this.skipped = registry.counter("hereabouts.router.load.skipped");
+        this.died = registry.counter("hereabouts.router.threads.died");
+        List.of(DeadLetter.UNDECODABLE, DeadLetter.MISROUTED).forEach(this::deadLetters);
         this.loads = registry.timer("hereabouts.router.load");
         gauge(
                 "hereabouts.router.load.remaining",
@@ -141,11 +147,11 @@ final class RouterMetrics {
     }
 
     void deadLetter(String reason) {
-        registry.counter("hereabouts.router.dead_letters", "reason", reason).increment();
+        deadLetters(reason).increment();
     }
 
     void undecodableInLoad() {
-        registry.counter("hereabouts.router.load.skipped").increment();
+        skipped.increment();
     }
 
     /** The load of this partition has so many offsets yet to read. */
@@ -163,7 +169,7 @@ final class RouterMetrics {
     }
 
     void threadDied() {
-        registry.counter("hereabouts.router.threads.died").increment();
+        died.increment();
     }
 
     void opened(FilterStore store) {
@@ -172,6 +178,10 @@ final class RouterMetrics {
 
     void closed(FilterStore store) {
         open.remove(store);
+    }
+
+    private Counter deadLetters(String reason) {
+        return registry.counter("hereabouts.router.dead_letters", "reason", reason);
     }
 
     private Counter dropped(DropReason reason) {

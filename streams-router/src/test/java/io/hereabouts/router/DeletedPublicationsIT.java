@@ -120,7 +120,8 @@ class DeletedPublicationsIT {
         }
         assertThat(edge.log().received()).containsOnlyKeys("before", OTHER + 0, "after");
         assertThat(lost()).isEqualTo(5);
-        assertThat(meters.find("hereabouts.router.threads.died").counter()).isNull();
+        assertThat(meters.get("hereabouts.router.threads.died").counter().count())
+                .isZero();
     }
 
     /** The only thread stalls in the load of one partition, when it has routed some of the other. */

@@ -199,7 +199,8 @@ class RouterIT {
                             .counter()
                             .count())
                     .isEqualTo(5);
-            assertThat(meters.find("hereabouts.router.threads.died").counter()).isNull();
+            assertThat(meters.get("hereabouts.router.threads.died").counter().count())
+                    .isZero();
         }
     }
 

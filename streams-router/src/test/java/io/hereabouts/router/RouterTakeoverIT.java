@@ -177,8 +177,10 @@ class RouterTakeoverIT {
                 released.set(true);
                 router.resume();
                 edge.await("all", START, () -> edge.log().received().size() == cars.size());
-                assertThat(meters.find("hereabouts.router.threads.died").counter())
-                        .isNull();
+                assertThat(meters.get("hereabouts.router.threads.died")
+                                .counter()
+                                .count())
+                        .isZero();
             }
         }
     }

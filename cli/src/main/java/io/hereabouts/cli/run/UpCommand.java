@@ -56,7 +56,13 @@ public final class UpCommand implements Callable<Integer> {
             health.stopping();
             for (Counter counter :
                     endpoint.metrics().find("hereabouts.edge.dropped").counters()) {
-                out.printf("dropped %s: %.0f%n", counter.getId().getTags(), counter.count());
+                if (counter.count() > 0) {
+                    out.printf(
+                            "dropped %.0f at QoS %s: %s%n",
+                            counter.count(),
+                            counter.getId().getTag("qos"),
+                            counter.getId().getTag("reason"));
+                }
             }
             return 0;
         } catch (StartException | IOException e) {

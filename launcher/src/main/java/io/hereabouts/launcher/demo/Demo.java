@@ -180,7 +180,9 @@ public final class Demo {
     private boolean report(Guarantees guarantees) {
         for (Counter counter :
                 metrics.find("hereabouts.edge.dropped").tag("qos", "1").counters()) {
-            accounting.droppedByCount(String.valueOf(counter.getId().getTag("reason")), 1, (long) counter.count());
+            if (counter.count() > 0) {
+                accounting.droppedByCount(String.valueOf(counter.getId().getTag("reason")), 1, (long) counter.count());
+            }
         }
         DeliveryAccounting.Totals totals = accounting.totals(1);
         print.accept("");

@@ -5,8 +5,10 @@ import io.hereabouts.schemas.mqtt.DropReason;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,7 +21,8 @@ import java.util.stream.LongStream;
 
 /**
  * The edge's counters: {@code hereabouts.edge.*}. HiveMQ's own counter of dropped messages also counts the publications
- * that the edge has taken. Thread-safe.
+ * that the edge has taken. All are registered at 0, because Prometheus' {@code increase()} does not see the first
+ * count of a new series. Thread-safe.
  */
 public final class EdgeMetrics {
 
@@ -47,6 +50,55 @@ public final class EdgeMetrics {
                         .serviceLevelObjectives(BUCKETS)
                         .register(registry),
                 Timer[]::new);
+        for (DropReason reason :
+                EnumSet.complementOf(EnumSet.of(DropReason.EDGE_GONE, DropReason.DELIVERY_TOO_LARGE))) {
+            register("dropped", Tags.of("reason", reason.tag()), "qos", "0 1 2");
+        }
+        refusals(
+                "connect",
+                "will_second_entity will_bad_entity will_unknown_entity will_too_large will_retained_full"
+                        + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials no_role"
+                        + " takeover keys_unavailable busy many_failures bug");
+        refusals("connection", "expired not_admitted acl_changed slow taken_over takeover");
+        refusals(
+                "publish",
+                "second_entity bad_entity not_authorized too_large unknown_entity retained_full kafka_down"
+                        + " dollar_topic stale_packet_id bug");
+        refusals(
+                "subscribe",
+                "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"
+                        + " descriptor hidden_topic malformed_topic_filter not_authorized long_topic_filter deep_topic_filter"
+                        + " many_status_filters not_active resolver");
+        register("ignored", "reason", "undecodable bug failed_batch fenced_owner no_subscription");
+        register("leases.lost", "reason", "superseded expired");
+        register("security.reloads", "outcome", "applied refused");
+        register("bridged", "direction", "out in");
+        register("rerouted", "to", "member edge");
+        register("unserved", "reason", "shared");
+        register("statuses", "outcome", "sent not_sent");
+        register(
+                "reconciled",
+                "kind",
+                "unknown missing_in_broker unserved unserved_status claimed_elsewhere unsubscribed withdrawn");
+        register("retained.delivered", "qos", "0 1 2");
+        register("wills", "outcome", "published dropped disconnected returned refused");
+        registry.counter("hereabouts.edge.duplicates");
+        registry.counter("hereabouts.edge.stripped");
+    }
+
+    private void refusals(String packet, String reasons) {
+        register("refused", Tags.of("packet", packet), "reason", reasons);
+    }
+
+    private void register(String name, String tag, String values) {
+        register(name, Tags.empty(), tag, values);
+    }
+
+    /** @param values of the tag, separated by spaces */
+    private void register(String name, Tags others, String tag, String values) {
+        for (String value : values.split(" ", -1)) {
+            registry.counter("hereabouts.edge." + name, others.and(tag, value));
+        }
     }
 
     /** One meter for each QoS, found by its index, so that counting a message does not look anything up. */

@@ -36,7 +36,7 @@ final class DropCounters {
         try {
             new Http(process.port("http")).metrics().forEach((name, value) -> {
                 Matcher dropped = DROPPED.matcher(name);
-                if (dropped.matches()) {
+                if (value > 0 && dropped.matches()) {
                     counted.put(
                             new Drop(dropped.group("reason"), Integer.parseInt(dropped.group("qos"))),
                             value.longValue());

@@ -11,6 +11,7 @@ import io.hereabouts.schemas.kafka.TopicFollower;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -63,6 +64,15 @@ public final class EdgeExpiry implements TopicFollower.Task {
         this.isOwner = isOwner;
         this.scanIntervalNanos = Math.min(expiry.toNanos() / SCANS_PER_EXPIRY, MAX_INTERVAL.toNanos());
         this.pingTimeoutNanos = Math.min(expiry.toNanos(), MAX_INTERVAL.toNanos());
+    }
+
+    /** Registers the counters of removals at 0: any resolver may become the one that counts. */
+    public static void registerCounters(MeterRegistry meters) {
+        for (String outcome : List.of("removed", "answered", "returned")) {
+            meters.counter("hereabouts.resolver.edges", "outcome", outcome);
+        }
+        meters.counter("hereabouts.resolver.deliveries.lost");
+        meters.counter("hereabouts.resolver.wills");
     }
 
     /**

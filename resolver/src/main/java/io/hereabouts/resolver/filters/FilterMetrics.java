@@ -14,7 +14,7 @@ public final class FilterMetrics {
     private final AtomicInteger neighborhoods = new AtomicInteger();
     private final AtomicInteger refreshes = new AtomicInteger();
 
-    /** Registers the gauges; one instance serves all generations of a process. */
+    /** Registers the gauges, and the counters at 0; one instance serves all generations of a process. */
     public FilterMetrics(MeterRegistry meters) {
         this.meters = meters;
         Gauge.builder("hereabouts.resolver.neighborhoods", neighborhoods, AtomicInteger::get)
@@ -23,6 +23,16 @@ public final class FilterMetrics {
         Gauge.builder("hereabouts.resolver.refreshes.waiting", refreshes, AtomicInteger::get)
                 .description("neighborhoods that wait to be resolved again because the world changed")
                 .register(meters);
+        register("requests", "outcome", "known", "new", "everywhere", "refused", "leave");
+        register("footprints", "outcome", "affected", "unaffected");
+        register("dropped", "reason", "undecodable", "misrouted", "undecodable_filter", "edge_gone", "reply_failed");
+        meters.counter("hereabouts.resolver.takeovers");
+    }
+
+    private void register(String name, String tag, String... values) {
+        for (String value : values) {
+            meters.counter("hereabouts.resolver." + name, tag, value);
+        }
     }
 
     /** A request was answered, or an interest given up. */

@@ -17,6 +17,7 @@ import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -69,6 +70,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
     private EntitiesFeed(KafkaConnection kafka, TopicCatalogue topics, InMemoryWorld world, MeterRegistry meters) {
         this.world = world;
         this.meters = meters;
+        List.of("undecodable_entity", "bad_batch").forEach(this::dropped);
         this.partitions = partitions(topics);
         Map<String, Object> settings = kafka.committedConsumer("hereabouts-entities");
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 20_000);
@@ -176,7 +178,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         @Override
         public void onError(RuntimeException error) {
             if (!(error instanceof KafkaException)) {
-                countDropped("bad_batch");
+                dropped("bad_batch").increment();
             }
         }
 
@@ -274,7 +276,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
                         record.topic(),
                         e.getMessage());
             }
-            countDropped("undecodable_entity");
+            dropped("undecodable_entity").increment();
         }
     }
 
@@ -292,8 +294,8 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         return changes -> changes.upsert(entity);
     }
 
-    private void countDropped(String reason) {
-        meters.counter("hereabouts.resolver.dropped", "reason", reason).increment();
+    private Counter dropped(String reason) {
+        return meters.counter("hereabouts.resolver.dropped", "reason", reason);
     }
 
     @Override
