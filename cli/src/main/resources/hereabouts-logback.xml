@@ -11,6 +11,8 @@
   <logger name="org.apache.kafka" level="ERROR"/>
   <logger name="kafka" level="ERROR"/>
   <logger name="com.hivemq" level="ERROR"/>
+  <!-- would warn about each connection of an outage that is logged once -->
+  <logger name="com.zaxxer.hikari" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

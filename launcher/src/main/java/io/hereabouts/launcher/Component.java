@@ -2,12 +2,16 @@ package io.hereabouts.launcher;
 
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.router.Routers;
+import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicWait;
+import io.hereabouts.schemas.ops.Dependency;
 import io.hereabouts.schemas.ops.OpsEndpoint;
+import io.hereabouts.schemas.ops.OutageLog;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
@@ -15,6 +19,7 @@ import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,6 +55,7 @@ public final class Component implements AutoCloseable {
     private final Started started = new Started();
     private final ProcessHealth health;
     private final OpsEndpoint endpoint;
+    private final List<Dependency> dependencies = new ArrayList<>();
     private final CompletableFuture<String> end = new CompletableFuture<>();
     private Map<MqttListener, Integer> mqttPorts = Map.of();
 
@@ -62,6 +68,9 @@ public final class Component implements AutoCloseable {
         this.health = new ProcessHealth(
                 kind == Kind.RESOLVER ? List.of(WorldSource.NAME, kind.toString()) : List.of(kind.toString()));
         try {
+            if (kind == Kind.EDGE) {
+                Listeners.of(settings.mqtt()).requireFree();
+            }
             this.endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
             TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
             health.starting(kind.toString(), "is starting");
@@ -70,6 +79,9 @@ public final class Component implements AutoCloseable {
                 case RESOLVER -> resolver(wiring);
                 case EDGE -> edge(wiring);
             }
+            dependencies.add(started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages"))
+                    .dependency());
+            started.add(new OutageLog(dependencies, health));
         } catch (InterruptedException e) {
             close();
             throw e;
@@ -126,6 +138,7 @@ public final class Component implements AutoCloseable {
     private void resolver(Wiring wiring) throws Exception {
         WorldSource world = started.add(world(wiring));
         health.watch(WorldSource.NAME, world);
+        dependencies.addAll(world.dependencies());
         Resolver resolver = started.add(world.launchResolver(wiring.resolver(), endpoint.metrics()));
         health.watch(kind.toString(), resolver);
         if (!resolver.awaitReady(startTimeout())) {

@@ -2,22 +2,28 @@ package io.hereabouts.launcher;
 
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.router.Routers;
+import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import io.hereabouts.schemas.ops.Dependency;
+import io.hereabouts.schemas.ops.OutageLog;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,19 +42,30 @@ public final class EmbeddedStack implements AutoCloseable {
     private final Edge edge;
 
     private EmbeddedStack(
-            StackSettings settings, MeterRegistry metrics, List<PhysicalEntity> entities, ProcessHealth health)
+            StackSettings settings,
+            MeterRegistry metrics,
+            List<PhysicalEntity> entities,
+            ProcessHealth health,
+            Consumer<String> progress)
             throws StartException {
         try {
             started.add(step("stack", () -> DataDirectoryLock.acquire(settings.data())));
+            step("edge", () -> Listeners.of(settings.mqtt()).requireFree());
+            progress.accept(settings.kafka()
+                    .bootstrapServers()
+                    .map(at -> "connecting to Kafka at " + at)
+                    .orElse("starting Kafka"));
             String servers = step("Kafka", () -> kafka(settings));
             this.wiring = step("settings", () -> Wiring.of(settings, servers));
             step("Kafka topics", this::topics);
             if (!entities.isEmpty()) {
                 step("import", () -> write(entities, settings));
             }
+            progress.accept("loading the world model");
             WorldSource world =
                     started.add(step("world model", () -> WorldSource.open(settings, wiring, metrics, START_TIMEOUT)));
             health.watch(WorldSource.NAME, world);
+            progress.accept("starting the resolver and the router");
             Resolver resolver = started.add(step("resolver", () -> world.launchResolver(wiring.resolver(), metrics)));
             health.watch("resolver", resolver);
             Routers router = started.add(step("router", () -> Routers.launch(wiring.router(), metrics)));
@@ -58,9 +75,14 @@ public final class EmbeddedStack implements AutoCloseable {
                 router.awaitRunning(START_TIMEOUT);
                 return router;
             });
+            progress.accept("starting the edge");
             this.edge = started.add(
                     step("edge", () -> Edge.launch(wiring.edge(EdgeConfig.id(settings, settings.data())), metrics)));
             health.watch("edge", edge);
+            List<Dependency> dependencies = new ArrayList<>(world.dependencies());
+            dependencies.add(started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages"))
+                    .dependency());
+            started.add(new OutageLog(dependencies, health));
         } catch (StartException e) {
             started.close();
             throw e;
@@ -83,18 +105,23 @@ public final class EmbeddedStack implements AutoCloseable {
      */
     public static EmbeddedStack launch(StackSettings settings, MeterRegistry metrics, List<PhysicalEntity> entities)
             throws StartException {
-        return launch(settings, metrics, entities, health());
+        return launch(settings, metrics, entities, health(), line -> {});
     }
 
     /**
      * As above; each component reports to {@code health} from its start on.
      *
      * @param health of {@link #health}
+     * @param progress notified of what is being started, a line each
      */
     public static EmbeddedStack launch(
-            StackSettings settings, MeterRegistry metrics, List<PhysicalEntity> entities, ProcessHealth health)
+            StackSettings settings,
+            MeterRegistry metrics,
+            List<PhysicalEntity> entities,
+            ProcessHealth health,
+            Consumer<String> progress)
             throws StartException {
-        return new EmbeddedStack(settings, metrics, entities, health);
+        return new EmbeddedStack(settings, metrics, entities, health, progress);
     }
 
     /** The health of a process that is about to start a stack. */

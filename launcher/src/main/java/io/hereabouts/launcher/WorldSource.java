@@ -7,6 +7,7 @@ import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.resolver.world.feed.EntitiesFeed;
 import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.resolver.world.postgis.PostgisWorld;
+import io.hereabouts.schemas.ops.Dependency;
 import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.StackSettings;
@@ -26,12 +27,14 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
     private final Started started = new Started();
     private final WorldModel world;
     private final Optional<EntitiesFeed> feed;
+    private final List<Dependency> dependencies;
 
     private WorldSource(StackSettings settings, Wiring wiring, MeterRegistry metrics, Duration timeout)
             throws WorldUnavailableException, InterruptedException {
         if (settings.world().kind() == StackSettings.Kind.POSTGIS) {
             this.world = started.add(postgis(wiring));
             this.feed = Optional.empty();
+            this.dependencies = List.of(new Dependency("PostGIS at " + wiring.postgis(), this::notReady));
             return;
         }
         InMemoryWorld memory = started.add(new InMemoryWorld(wiring.resolution()));
@@ -45,6 +48,7 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
         }
         this.world = memory;
         this.feed = Optional.of(entities);
+        this.dependencies = List.of();
     }
 
     /** Opens the world as it is now; it follows later changes. */
@@ -70,6 +74,11 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
     /** Starts a resolver on this world; it has to be closed first. */
     Resolver launchResolver(ResolverConfig config, MeterRegistry metrics) throws InterruptedException {
         return Resolver.launch(config, world, feed, metrics);
+    }
+
+    /** What it needs besides Kafka. */
+    List<Dependency> dependencies() {
+        return dependencies;
     }
 
     @Override

@@ -66,8 +66,8 @@ class FullDiskIT {
                         "data",
                         directory.resolve("stack").toString()),
                 Map.of());
-        EmbeddedStack stack =
-                started.add(EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities(), health));
+        EmbeddedStack stack = started.add(
+                EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities(), health, line -> {}));
         int port = stack.mqttPort();
         VerifyingSubscriber subscriber = started.add(new VerifyingSubscriber(port, CITY));
         MqttTestClient exact =

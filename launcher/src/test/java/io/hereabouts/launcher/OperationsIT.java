@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,9 @@ class OperationsIT {
     @TempDir
     Path directory;
 
+    @AutoClose
+    private final Warnings warnings = new Warnings();
+
     @Test
     @Tag("chaos")
     void shouldExposeMetricsAndBeNotReadyWhileKafkaIsDown() throws Exception {
@@ -49,7 +53,8 @@ class OperationsIT {
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health)) {
             Http http = new Http(endpoint.port());
             assertThat(http.get("/health/ready").body()).contains("edge", "has not started");
-            try (EmbeddedStack stack = EmbeddedStack.launch(settings, endpoint.metrics(), CITY.entities(), health)) {
+            try (EmbeddedStack stack =
+                    EmbeddedStack.launch(settings, endpoint.metrics(), CITY.entities(), health, line -> {})) {
                 await().atMost(SOON)
                         .untilAsserted(() ->
                                 assertThat(http.get("/health/ready").body()).contains("\"ready\":true"));
@@ -98,6 +103,7 @@ class OperationsIT {
 
                 kafka = EmbeddedKafka.launch(directory.resolve("kafka"), kafka.port());
                 await().atMost(SOON).until(() -> http.status("/health/ready") == 200);
+                warnings.awaitOneOutageOf("Kafka at " + stack.kafkaServers());
             }
         } finally {
             kafka.close();

@@ -57,7 +57,8 @@ class OutageIT {
                     "world.postgis.password",
                     database.password()));
             try (EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities());
-                    MqttTestClient client = connect(stack, "client")) {
+                    MqttTestClient client = connect(stack, "client");
+                    Warnings warnings = new Warnings()) {
                 assertThat(client.subscribeAsync("t/#", 1, BESIDE, "one").join())
                         .isEqualTo(Ack.granted(1));
                 Map<String, Integer> before = CompactedView.of(
@@ -79,12 +80,15 @@ class OutageIT {
                                 stack.wiring().kafka(), stack.wiring().topics().filters()))
                         .isEqualTo(before));
 
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> !warnings.lines().isEmpty());
                 proxy.restore();
                 await().atMost(Duration.ofMinutes(1))
                         .until(() -> client.subscribeAsync("t/#", 1, CITY.twoStageDescriptor(), "two")
                                         .join()
                                         .code()
                                 == 1);
+                warnings.awaitOneOutageOf("PostGIS at " + stack.wiring().postgis());
             }
         }
     }

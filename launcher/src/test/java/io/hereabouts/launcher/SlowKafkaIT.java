@@ -83,7 +83,7 @@ class SlowKafkaIT {
                         "data",
                         directory.toString()),
                 Map.of());
-        EmbeddedStack stack = started.add(EmbeddedStack.launch(settings, metrics, CITY.entities(), health));
+        EmbeddedStack stack = started.add(EmbeddedStack.launch(settings, metrics, CITY.entities(), health, line -> {}));
         fixture = new Fixture(
                 proxy, stack.mqttPort(), started.add(new VerifyingSubscriber(stack.mqttPort(), CITY)), stack.wiring());
         await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());

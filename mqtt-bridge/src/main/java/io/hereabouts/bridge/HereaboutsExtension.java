@@ -9,9 +9,12 @@ import com.hivemq.extension.sdk.api.parameter.ExtensionStopOutput;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
+import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicWait;
 import io.hereabouts.schemas.ops.OpsEndpoint;
+import io.hereabouts.schemas.ops.OutageLog;
 import io.hereabouts.schemas.ops.ProcessHealth;
+import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import java.io.File;
@@ -40,8 +43,7 @@ public final class HereaboutsExtension implements ExtensionMain {
     private static final int TERMINATED = 143;
 
     private final ProcessHealth health = new ProcessHealth(List.of(EDGE));
-    private volatile @Nullable OpsEndpoint endpoint;
-    private volatile @Nullable Edge edge;
+    private final Started started = new Started();
 
     @Override
     public void extensionStart(ExtensionStartInput input, ExtensionStartOutput output) {
@@ -84,16 +86,16 @@ public final class HereaboutsExtension implements ExtensionMain {
                             + " mqtt.allow-anonymous=true instead",
                     ALLOW_ALL);
         }
-        OpsEndpoint opened = OpsEndpoint.open(Settings.opsAddress(settings), health);
-        endpoint = opened;
+        OpsEndpoint opened = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
         TopicWait.await(config.kafka(), config.topics(), settings.kafka().startTimeout(), problem -> {
             health.starting(EDGE, problem);
             LOG.warn("edge {} waits: {}", config.edge(), problem);
         });
-        Edge entered = Edge.enter(config, settings.mqtt().allowAnonymous(), opened.metrics());
+        Edge entered = started.add(Edge.enter(config, settings.mqtt().allowAnonymous(), opened.metrics()));
         opened.lookUp(ClientLookup.PATH, entered.clients(settings.router().edgeTimeout()));
-        edge = entered;
         health.watch(EDGE, entered);
+        KafkaPing kafka = started.add(new KafkaPing(config.kafka(), "hereabouts-outages"));
+        started.add(new OutageLog(List.of(kafka.dependency()), health));
         var unused = entered.end().thenAccept(reason -> {
             LOG.error("HiveMQ ends: {}", reason);
             Runtime.getRuntime().halt(1);
@@ -135,18 +137,6 @@ public final class HereaboutsExtension implements ExtensionMain {
     @Override
     public void extensionStop(ExtensionStopInput input, ExtensionStopOutput output) {
         health.stopping();
-        close(edge);
-        close(endpoint);
-    }
-
-    private static void close(@Nullable AutoCloseable part) {
-        if (part == null) {
-            return;
-        }
-        try {
-            part.close();
-        } catch (Exception e) {
-            LOG.warn("Failed to close {}: {}", part.getClass().getSimpleName(), e.toString());
-        }
+        started.close();
     }
 }

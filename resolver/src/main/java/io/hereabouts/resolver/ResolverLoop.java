@@ -34,10 +34,12 @@ import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The thread that reads {@code interests} as a member of the consumer group. Each assignment, and each failure, begins
@@ -196,7 +198,9 @@ final class ResolverLoop implements PerGeneration.Part {
             } catch (WakeupException e) {
                 LOG.debug("Woken up");
             } catch (KafkaException e) {
-                LOG.warn("Kafka has failed; restoring the state: {}", e.toString());
+                // a timeout is an outage, which the process logs once
+                LOG.atLevel(e instanceof TimeoutException ? Level.DEBUG : Level.WARN)
+                        .log("Kafka has failed; restoring the state: {}", e.toString());
                 endEpoch();
                 mustRestore = true;
                 backOff();

@@ -92,12 +92,18 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
                 try {
                     update(topic, results);
                 } catch (TimeoutException e) {
-                    unknown.put(topic.name(), String.valueOf(e.getCause()));
+                    // a timeout is an outage, which the process logs once
+                    if (!(e.getCause() instanceof TimeoutException
+                            || e.getCause() instanceof java.util.concurrent.TimeoutException)) {
+                        unknown.put(topic.name(), String.valueOf(e.getCause()));
+                    }
                 }
             }
             if (!unknown.isEmpty()) {
                 LOG.warn("Failed to describe these Kafka topics: {}", unknown);
             }
+        } catch (InterruptException e) {
+            LOG.debug("Stopped checking the Kafka topics of the edges");
         } catch (RuntimeException e) {
             LOG.warn("Failed to check the Kafka topics of the edges: {}", e.toString());
         }

@@ -1,15 +1,19 @@
 package io.hereabouts.cli.common;
 
 import java.io.Console;
+import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import me.tongfei.progressbar.DelegatingProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBarBuilder;
+import me.tongfei.progressbar.ProgressState;
 
 /** The interactive terminal, if there is one. */
 public final class Terminal {
 
     private static final int CONSOLE_IS_NEVER_NULL = 22;
+    private static final Duration LINE_INTERVAL = Duration.ofSeconds(5);
 
     private final Console console;
 
@@ -24,10 +28,37 @@ public final class Terminal {
         return console == null || !isTerminal(console) ? Optional.empty() : Optional.of(new Terminal(console));
     }
 
-    /** A progress bar for a person; where there is none it draws nothing. */
-    public static ProgressBarBuilder progressBar() {
-        ProgressBarBuilder builder = new ProgressBarBuilder();
-        return find().isPresent() ? builder : builder.setConsumer(new DelegatingProgressBarConsumer(line -> {}));
+    /**
+     * A progress bar; without a terminal a line every five seconds, and none about a task that takes less.
+     *
+     * @param unit plural, such as {@code rows}
+     * @param steps that make one unit
+     */
+    public static ProgressBarBuilder progressBar(PrintWriter err, String unit, long steps) {
+        ProgressBarBuilder builder = new ProgressBarBuilder().setUnit(" " + unit, steps);
+        if (find().isPresent()) {
+            return builder;
+        }
+        return builder.setUpdateIntervalMillis((int) LINE_INTERVAL.toMillis())
+                .continuousUpdate()
+                .setRenderer((state, width) -> line(state, unit, steps))
+                .setConsumer(new DelegatingProgressBarConsumer(
+                        line -> {
+                            if (!line.isEmpty()) {
+                                err.println(line);
+                                err.flush();
+                            }
+                        },
+                        Integer.MAX_VALUE));
+    }
+
+    private static String line(ProgressState state, String unit, long steps) {
+        if (state.getTotalElapsed().compareTo(LINE_INTERVAL) < 0) {
+            return "";
+        }
+        return state.getTaskName() + ": " + state.getCurrent() / steps
+                + (state.isIndefinite() ? "" : " of " + state.getMax() / steps) + " " + unit
+                + (state.getExtraMessage().isEmpty() ? "" : ", " + state.getExtraMessage());
     }
 
     private static boolean isTerminal(Console console) {

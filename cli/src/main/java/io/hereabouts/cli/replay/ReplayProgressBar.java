@@ -18,17 +18,17 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
     private static final int WARNINGS_SHOWN = 3;
 
     private final PrintWriter err;
-    private final ProgressBar bar = Terminal.progressBar()
-            .setTaskName("replay")
-            .setInitialMax(-1)
-            .setUnit(" rows", 1)
-            .showSpeed()
-            .setStyle(ProgressBarStyle.ASCII)
-            .build();
+    private final ProgressBar bar;
     private final Map<String, Integer> printed = new HashMap<>();
 
     ReplayProgressBar(PrintWriter err) {
         this.err = err;
+        this.bar = Terminal.progressBar(err, "rows", 1)
+                .setTaskName("replay")
+                .setInitialMax(-1)
+                .showSpeed()
+                .setStyle(ProgressBarStyle.ASCII)
+                .build();
     }
 
     @Override
@@ -57,7 +57,8 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
     @Override
     public void sent(long sent, long eventTime) {
         bar.stepTo(sent);
-        if (sent % 1_000 == 0) {
+        // formatting each time would slow a fast replay
+        if (sent < 1_000 || sent % 1_000 == 0) {
             bar.setExtraMessage(Instant.ofEpochMilli(eventTime).toString());
         }
     }

@@ -104,7 +104,8 @@ public final class DemoCommand implements Callable<Integer> {
         SeededCity city = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
         print("starting Kafka, resolver, router and an MQTT edge in this process …");
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
-                EmbeddedStack stack = EmbeddedStack.launch(settings, endpoint.metrics(), city.entities(), health)) {
+                EmbeddedStack stack =
+                        EmbeddedStack.launch(settings, endpoint.metrics(), city.entities(), health, line -> {})) {
             print("a city of " + city.entities().size() + " entities; MQTT on 127.0.0.1:" + stack.mqttPort()
                     + ": any MQTT 5 client can join, for example");
             print("  ./hereabouts sub -p " + stack.mqttPort() + " -t 'traffic/#' -v");

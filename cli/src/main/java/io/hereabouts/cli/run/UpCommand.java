@@ -45,7 +45,12 @@ public final class UpCommand implements Callable<Integer> {
         CountDownLatch end = new CountDownLatch(1);
         ShutdownHook shutdown = ShutdownHook.onSignal(end::countDown);
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
-                EmbeddedStack stack = EmbeddedStack.launch(settings, endpoint.metrics(), List.of(), health)) {
+                EmbeddedStack stack = EmbeddedStack.launch(
+                        settings,
+                        endpoint.metrics(),
+                        List.of(),
+                        health,
+                        spec.commandLine().getErr()::println)) {
             endpoint.lookUp(ClientLookup.PATH, stack.clients());
             out.println(ListenerText.text(settings.mqtt().host(), stack.mqttPorts()) + ", Kafka on "
                     + stack.kafkaServers() + ", metrics and health on http://"

@@ -17,17 +17,17 @@ final class ImportProgressBar implements WorldImport.Progress, AutoCloseable {
     private static final int SHOWN = 20;
 
     private final PrintWriter err;
-    private final ProgressBar bar = Terminal.progressBar()
-            .setTaskName("import")
-            .setInitialMax(-1)
-            .setUnit(" MiB", 1 << 20)
-            .setStyle(ProgressBarStyle.ASCII)
-            .build();
+    private final ProgressBar bar;
     private final Set<String> filesWithDuplicateIds = new HashSet<>();
     private long printed;
 
     ImportProgressBar(PrintWriter err) {
         this.err = err;
+        this.bar = Terminal.progressBar(err, "MiB", 1 << 20)
+                .setTaskName("import")
+                .setInitialMax(-1)
+                .setStyle(ProgressBarStyle.ASCII)
+                .build();
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.hereabouts.bridge.config;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,7 +68,7 @@ public record Listeners(
      *
      * @throws IllegalArgumentException with everything that is wrong
      */
-    static Listeners of(StackSettings.Mqtt mqtt) {
+    public static Listeners of(StackSettings.Mqtt mqtt) {
         List<String> problems = new ArrayList<>();
         Map<MqttListener, Integer> ports = new LinkedHashMap<>();
         for (MqttListener kind : mqtt.listeners()) {
@@ -85,6 +87,29 @@ public record Listeners(
             throw new IllegalArgumentException(String.join("; ", problems));
         }
         return new Listeners(mqtt.host(), ports, mqtt.websocket().path(), tls, mqtt.maxConnections());
+    }
+
+    /**
+     * Binds each port for a moment, so that a start fails before it has changed anything.
+     *
+     * @return this
+     * @throws IllegalStateException naming the address, the cause and the setting
+     */
+    public Listeners requireFree() {
+        bind(0, "mqtt.host");
+        ports.forEach((kind, port) -> bind(port, key(kind)));
+        return this;
+    }
+
+    private void bind(int port, String setting) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress(host, port));
+        } catch (IOException e) {
+            throw new IllegalStateException(
+                    "cannot listen on " + host + (port == 0 ? "" : ":" + port) + ": " + e.getMessage() + "; set "
+                            + setting,
+                    e);
+        }
     }
 
     /** Every address as {@code host:port}, separated by commas. */

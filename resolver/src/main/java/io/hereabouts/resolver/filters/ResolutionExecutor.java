@@ -81,7 +81,7 @@ public final class ResolutionExecutor implements AutoCloseable {
         try {
             return world.version();
         } catch (WorldUnavailableException e) {
-            LOG.warn("The world model is unavailable: {}", e.getMessage());
+            LOG.debug("The world model is unavailable: {}", e.getMessage());
             return 0;
         }
     }
@@ -122,7 +122,7 @@ public final class ResolutionExecutor implements AutoCloseable {
             refuse("too_large", begin, ReasonCode.QUOTA_EXCEEDED, e, refused);
             return;
         } catch (WorldUnavailableException e) {
-            LOG.warn("The world model is unavailable: {}", e.getMessage());
+            LOG.debug("The world model is unavailable: {}", e.getMessage());
             refuse("unavailable", begin, ReasonCode.QUOTA_EXCEEDED, e, refused);
             return;
         } catch (VirtualMachineError e) {

@@ -37,7 +37,6 @@ final class WorldChangeFollower {
 
     private static void follow(WorldModel world, InterestProcessor processor, OwnershipEpoch epoch)
             throws InterruptedException {
-        boolean unavailable = false;
         while (epoch.isOpen()) {
             List<WorldChange> changes = List.of();
             try {
@@ -45,12 +44,8 @@ final class WorldChangeFollower {
                     processor.check(world.missing(processor.references()));
                 }
                 changes = world.awaitChanges(processor.appliedVersion(), POLL);
-                unavailable = false;
             } catch (WorldUnavailableException e) {
-                if (!unavailable && epoch.isOpen()) {
-                    LOG.warn("Failed to read the changes of the world; retrying: {}", e.getMessage());
-                }
-                unavailable = true;
+                LOG.debug("Failed to read the changes of the world; retrying: {}", e.getMessage());
                 TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF.toMillis());
             } catch (RuntimeException | Error e) {
                 LOG.error("Failed to read the changes of the world; retrying", e);

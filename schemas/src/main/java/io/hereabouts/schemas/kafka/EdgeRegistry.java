@@ -29,7 +29,13 @@ public final class EdgeRegistry {
      * @param offset in {@code edges}
      * @param appendedAt milliseconds of Kafka's clock
      */
-    public record Lease(String run, String host, int generation, int ready, long offset, long appendedAt) {}
+    public record Lease(String run, String host, int generation, int ready, long offset, long appendedAt) {
+
+        /** The time since the heartbeat; {@code now} is milliseconds since 1970, of a clock that is about as Kafka's. */
+        public Duration age(long now) {
+            return Duration.ofMillis(Math.max(0, now - appendedAt));
+        }
+    }
 
     /**
      * The removal of an edge that is under way.

@@ -1,11 +1,13 @@
 package io.hereabouts.schemas.kafka;
 
+import io.hereabouts.schemas.ops.Dependency;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /** Asks whether Kafka answers. Thread-safe. */
 public final class KafkaPing implements AutoCloseable {
@@ -30,14 +32,26 @@ public final class KafkaPing implements AutoCloseable {
 
     /** A line that says so if Kafka does not answer within two seconds; empty if it does. */
     public List<String> problems() {
+        return causes().stream()
+                .map(cause -> "Kafka at " + servers + " does not answer: " + cause)
+                .toList();
+    }
+
+    /** Kafka, as this asks it. */
+    public Dependency dependency() {
+        return new Dependency("Kafka at " + servers, this::causes);
+    }
+
+    private List<String> causes() {
         try {
             admin.describeCluster().nodes().get();
             return List.of();
         } catch (ExecutionException e) {
-            return List.of("Kafka at " + servers + " does not answer: " + e.getCause());
+            return List.of(
+                    e.getCause() instanceof TimeoutException ? "timed out after 2 s" : String.valueOf(e.getCause()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return List.of("interrupted while asking Kafka at " + servers);
+            return List.of("interrupted");
         }
     }
 

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * {@link TopicReader} and continues where that stands; after {@link #start} only the follower's thread may use the
  * reader. The thread has the name of the reader's client id. Thread-safe.
  *
- * <p>A {@link KafkaException}, or ten seconds without a successful fetch, begins an outage: the follower retries, is
- * not ready, and logs once when the outage begins and once when it ends. A position that is out of range is reset to
+ * <p>A {@link KafkaException}, or ten seconds without a successful fetch, begins an outage: the follower retries
+ * and is not ready, which the process' {@code OutageLog} reports. A position that is out of range is reset to
  * where the reader began. Any other exception is a bug: it is logged and the follower continues. An {@link Error} ends
  * the thread, and the follower is dead.
  */
@@ -172,7 +172,7 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
         if (unanswered.compareTo(outageAfter) > 0) {
             beginOutage("no successful fetch for " + outageAfter.toSeconds() + " s");
         } else if (unanswered.isZero() && outage != null) {
-            LOG.info("{} reads {} again", thread.getName(), reader.topics());
+            LOG.debug("{} reads {} again", thread.getName(), reader.topics());
             outage = null;
         }
     }
@@ -180,7 +180,7 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
     private void beginOutage(String cause) {
         String message = thread.getName() + " cannot read " + reader.topics() + ": " + cause;
         if (outage == null) {
-            LOG.warn("{}; retrying", message);
+            LOG.debug("{}; retrying", message);
         }
         outage = message;
     }
