@@ -7,6 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.EdgeLease;
+import io.hereabouts.schemas.kafka.EdgesLog;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.process.EdgeKeystore;
@@ -14,6 +20,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -52,6 +59,7 @@ class CommandsIT {
                 subscribe: [{topics: 'own/#'}]
             """;
 
+    private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
     private Path directory = Path.of("");
 
     private EdgeKeystore key;
@@ -76,7 +84,7 @@ class CommandsIT {
                 "mqtt.tls.truststore-password-file", key.passwordFile().toString(),
                 "mqtt.tls.user-from-certificate", "true",
                 "security.file", security.toString()));
-        stack = EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry());
+        stack = EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), metrics);
         SampleWorld.write(directory);
         CommandResult imported = kafka("world", "import", path("world.geojson"), "--category-property", "kind");
         assertThat(imported.code()).as(imported.err()).isZero();
@@ -85,6 +93,19 @@ class CommandsIT {
     @AfterAll
     void stop() {
         stack.close();
+    }
+
+    /** Prometheus' {@code increase()} does not see the first count of a counter that was not there before. */
+    @Test
+    @Order(1)
+    void shouldHaveEveryDocumentedCounterBeforeItCounts() throws Exception {
+        assertThat(DocumentedCounter.all())
+                .hasSizeGreaterThan(100)
+                .filteredOn(counter -> metrics.find(counter.name())
+                        .tags(counter.tags())
+                        .meters()
+                        .isEmpty())
+                .isEmpty();
     }
 
     @Test
@@ -103,7 +124,8 @@ class CommandsIT {
         CommandResult preview = kafka("topics", "expand", "--partitions", "13", "--dry-run");
         assertThat(preview.code()).as(preview.err()).isZero();
         assertThat(preview.out())
-                .contains("now: generation 1 (12 partitions)", "edges that are waited for: edge-", "publications");
+                .contains("now: generation 1 (12 partitions)", "would wait for: edge edge-", "publications", "  3. ")
+                .doesNotContain("  4. ");
 
         assertUsage(kafka("topics", "expand"), "expected either --partitions or --abort");
         assertUsage(kafka("topics", "expand", "--partitions", "5"), "they can only become more, expected more than 12");
@@ -115,7 +137,7 @@ class CommandsIT {
         assertThat(expanded.code()).as(expanded.err()).isZero();
         assertThat(expanded.out())
                 .contains("publications and filters have 13 partitions: generation 2 (13 partitions)");
-        assertThat(kafka("topics", "check").out()).contains("as they should be");
+        assertThat(kafka("topics", "check").out()).contains("all Kafka topics are correct");
         assertThat(kafka("topics", "init").err()).doesNotContain("created");
         assertThat(kafka("topics", "expand", "--partitions", "13").code())
                 .as("nothing left to do")
@@ -218,8 +240,13 @@ class CommandsIT {
         assertThat(CommandResult.of(new String[] {"pub", "-t", "a/b", "-m", "x"}, connection)
                         .code())
                 .isZero();
-        await().until(() ->
-                subscriber.err.toString().lines().filter("subscribed"::equals).count() == 2);
+        await().until(() -> subscriber
+                        .err
+                        .toString()
+                        .lines()
+                        .filter("subscribed as twice: 1 entity"::equals)
+                        .count()
+                == 2);
 
         for (String[] publication : new String[][] {{"outside", "d2"}, {"first", "d1"}, {"second", "d1"}}) {
             assertThat(mqtt("pub", "-t", "a/b", "-m", publication[0], "-q", "1", "--entity", publication[1])
@@ -288,6 +315,84 @@ class CommandsIT {
 
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.err()).contains("0x83", "$.stages[0].references", "z9");
+    }
+
+    @Test
+    @Order(60)
+    void shouldWarnOfACategoryThatNoEntityHas() throws Exception {
+        String warning = "no entity has the category 'detectors' (did you mean 'detector'?)";
+        Files.writeString(
+                directory.resolve("typo.json"),
+                Files.readString(directory.resolve("near.json")).replace("detector", "detectors"));
+
+        CommandResult resolved = kafka("resolve", path("typo.json"));
+        assertThat(resolved.code()).isZero();
+        assertThat(resolved.err()).contains("warning: " + warning);
+        assertThat(kafka("resolve", path("near.json")).err()).isEmpty();
+
+        String status = "$hereabouts/neighborhoods/#";
+        CommandResult subscribed = mqtt(
+                "sub",
+                "-i",
+                "typo",
+                "-t",
+                "a/#",
+                "-t",
+                status,
+                "--neighborhood",
+                path("typo.json"),
+                "-C",
+                "1",
+                "-W",
+                "60");
+        assertThat(subscribed.code()).isZero();
+        assertThat(subscribed.err().lines()).containsExactly("subscribed as typo: 0 entities", "warning: " + warning);
+        assertThat(subscribed.json().path("warning").asText()).isEqualTo(warning);
+    }
+
+    @Test
+    @Order(60)
+    void shouldExplainFirstThatTheWorldHasNoSuchEntity() {
+        assertThat(kafka("explain", "--client", "c", "--entity", "d9").out()).startsWith("the world has no entity d9");
+        assertThat(kafka("explain", "--client", "c", "--entity", "d1").out())
+                .startsWith("client c has no subscription");
+    }
+
+    @Test
+    @Order(60)
+    void shouldAdviseCredentialsWhenDoctorIsNotAuthorized() {
+        String port = String.valueOf(stack.mqttPort());
+
+        assertThat(kafka("doctor", "-p", port, "-u", "alice", "-P", "guess").out())
+                .containsPattern("FAILED +edge .*0x86.* -u and -P")
+                .doesNotContain("start 'hereabouts edge'");
+        assertThat(kafka("doctor", "-p", port).out())
+                .containsPattern("FAILED +resolver .*0x87.* -u and -P")
+                .doesNotContain("look at the log");
+    }
+
+    @Test
+    @Order(80)
+    void shouldSayWhenASilentEdgeWasLastHeardOfAndWhatToDo() throws Exception {
+        TopicCatalogue topics = stack.wiring().topics();
+        EdgeId gone = EdgeId.of("gone");
+        try (EdgesLog edges = new EdgesLog(stack.wiring().kafka(), "gone", topics)) {
+            var unused = edges.write(
+                    Keys.lease(gone), Framing.encode(new EdgeLease("far", topics.deliveries(gone), 1, 0L, 1, "run")));
+        }
+        String heard = "edge gone on far, last heard of \\d+ s ago.*--without gone";
+        String[] doctor = {"doctor", "--kafka", stack.kafkaServers(), "-p", "1", "--set", "router.edge-timeout=1s"};
+
+        await().untilAsserted(
+                        () -> assertThat(CommandResult.of(doctor).out()).containsPattern("WARNING +leases .*" + heard));
+        String[] expand = {
+            "topics", "expand", "--partitions", "14", "--kafka", stack.kafkaServers(), "--set", "router.edge-timeout=1s"
+        };
+        assertThat(CommandResult.of(expand, "--dry-run").out()).containsPattern(heard);
+        // each attempt resumes the one before, and gets a step further
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
+                        CommandResult.of(expand, "--timeout", "1").err())
+                .containsPattern(heard));
     }
 
     @Test

@@ -71,13 +71,22 @@ class DoctorIT {
     void shouldBeGreenOnAnEmptyWorld() throws Exception {
         assertThat(doctor(0))
                 .containsExactlyInAnyOrderEntriesOf(Map.of(
-                        "kafka", "OK",
-                        "topics", "OK",
-                        "world", "OK",
-                        "edge", "OK",
-                        "resolver", "OK",
-                        "router", "OK",
-                        "round trip", "SKIPPED"));
+                        "kafka",
+                        "OK",
+                        "topics",
+                        "OK",
+                        "leases",
+                        "OK",
+                        "world",
+                        "OK",
+                        "edge",
+                        "OK",
+                        "resolver",
+                        "OK",
+                        "router",
+                        "OK",
+                        "round trip",
+                        "SKIPPED"));
     }
 
     @Test
@@ -88,7 +97,7 @@ class DoctorIT {
         CommandResult text = run("doctor", "-p", String.valueOf(mqttPort));
 
         assertThat(text.code()).as(text.out()).isZero();
-        assertThat(text.out().lines()).hasSize(7).allMatch(line -> line.startsWith("ok"));
+        assertThat(text.out().lines()).hasSize(8).allMatch(line -> line.startsWith("ok"));
         assertThat(text.out())
                 .containsPattern("round trip +SUBACK after [0-9.]+ ms, publication back after [0-9.]+ ms");
         await().untilAsserted(() -> assertThat(metrics(edge))
@@ -120,8 +129,8 @@ class DoctorIT {
             CommandResult gets = explain("--client", "explained", "--entity", "zone/2", "--topic", "t/x");
             assertThat(gets.out())
                     .startsWith("t/#, neighborhood beside, on edge ")
-                    .contains("zone/2 is one", "0 publications of the partition are not routed yet")
-                    .contains("/clients: connected, 1 active subscriptions, 0 deliveries not acknowledged, 0 waiting")
+                    .contains("zone/2 is in the neighborhood", "lag on its partition is 0")
+                    .contains("/clients: connected, 1 active subscription, 0 deliveries not acknowledged, 0 waiting")
                     .contains("last dropped: none")
                     .doesNotContain("BUT");
             assertThat(gets.code()).isZero();
@@ -139,7 +148,11 @@ class DoctorIT {
         Http admin = new Http(edge.httpPort());
         assertThat(admin.get("/clients?id=explained&entity=zone/2&topic=elsewhere")
                         .body())
-                .contains("packet_too_large", "its edge has asked for it", "zone/2 is one", "the filter is at offset")
+                .contains(
+                        "packet_too_large",
+                        "its edge has asked for it",
+                        "zone/2 is in the neighborhood",
+                        "the filter is at offset")
                 .contains("{\"holds\":false,\"text\":\"topic filter t/# does not match elsewhere\"}");
         assertThat(admin.status("/clients?id=explained&entity=zone/2&topic=%23"))
                 .isEqualTo(400);
@@ -153,10 +166,10 @@ class DoctorIT {
                 .orElseThrow();
         CommandResult outside = explain("--client", "explained", "--entity", far);
         assertThat(outside.code()).isEqualTo(1);
-        assertThat(outside.out()).contains(far + " is none");
+        assertThat(outside.out()).contains(far + " is not in the neighborhood (size ");
         CommandResult nobody = explain("--client", "nobody", "--entity", "zone/2", "--json");
         assertThat(nobody.code()).isEqualTo(1);
-        assertThat(nobody.out().strip()).isEqualTo("{\"subscriptions\":[],\"edge\":null}");
+        assertThat(nobody.out().strip()).isEqualTo("{\"unknownEntity\":false,\"subscriptions\":[],\"edge\":null}");
         assertThat(run("explain", "--client", "nobody", "--entity", "zone/2", "--edge-http", "127.0.0.1:1")
                         .out())
                 .contains("http://127.0.0.1:1/clients does not answer");

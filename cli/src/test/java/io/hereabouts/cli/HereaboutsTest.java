@@ -8,6 +8,9 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -326,5 +330,61 @@ class HereaboutsTest {
         } finally {
             System.setIn(before);
         }
+    }
+
+    @Test
+    void shouldFailIfSubEndsBeforeItsSuback() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<Integer> code = CompletableFuture.supplyAsync(
+                    () -> run("sub", "-t", "a", "-p", String.valueOf(server.getLocalPort()), "--for", "2s"));
+            try (Socket client = server.accept()) {
+                assertThat(client.getInputStream().read()).as("CONNECT").isEqualTo(0x10);
+                client.getOutputStream().write(new byte[] {0x20, 3, 0, 0, 0}); // CONNACK
+
+                assertThat(code.get()).isEqualTo(1);
+            }
+        }
+        assertThat(err.toString()).contains("not subscribed", "no SUBACK");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"edge", "up"})
+    void shouldCheckTheMqttPortBeforeKafka(String command, @TempDir Path data) throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            int port = taken.getLocalPort();
+
+            assertThat(run(
+                            command,
+                            "--kafka",
+                            "127.0.0.1:1",
+                            "--set",
+                            "kafka.start-timeout=1s",
+                            "--set",
+                            "data=" + data,
+                            "--set",
+                            "http.port=0",
+                            "--set",
+                            "mqtt.port=" + port))
+                    .isEqualTo(1);
+            assertThat(err.toString()).contains("cannot listen on 127.0.0.1:" + port, "set mqtt.port");
+        }
+    }
+
+    @Test
+    void shouldSayWhatUpIsStarting(@TempDir Path data) throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(run(
+                            "up",
+                            "--set",
+                            "data=" + data,
+                            "--set",
+                            "http.port=0",
+                            "--set",
+                            "mqtt.port=0",
+                            "--set",
+                            "kafka.port=" + taken.getLocalPort()))
+                    .isEqualTo(1);
+        }
+        assertThat(err.toString()).startsWith("starting Kafka");
     }
 }

@@ -48,7 +48,7 @@ class ExplanationIT {
         assertThat(lease(router, renewedAt + 119_999))
                 .isEqualTo(new Step(true, "edge east was last heard of 119 s ago"));
         assertThat(lease(router, renewedAt + 120_000))
-                .isEqualTo(new Step(false, "edge east was last heard of 120 s ago"));
+                .isEqualTo(new Step(false, "edge east was last heard of 120 s ago; start it"));
     }
 
     /** When Kafka took the lease. */

@@ -113,8 +113,8 @@ class LostEdgeIT {
         ChildProcess again = start("gone");
         paused.resume();
         assertThat(paused.awaitFailure())
-                .isEqualTo("edge 'paused' has lost its lease: it was taken for gone: nothing was heard of it for"
-                        + " edge.expiry, nor when it was asked");
+                .isEqualTo("edge 'paused' has lost its lease: a resolver removed it after edge.expiry without a"
+                        + " heartbeat; start it again");
         subscriber(again).assertGets("after the return");
         assertThat(keys(topics.interests())).hasSize(2).noneMatch(key -> key.endsWith("|paused"));
     }

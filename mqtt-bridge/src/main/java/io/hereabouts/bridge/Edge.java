@@ -125,6 +125,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
      *     configured, an address in use, an unsupported HiveMQ version
      */
     public static Edge launch(EdgeConfig config, MeterRegistry registry) {
+        config.mqtt().listeners().requireFree();
         return start(config, registry, EmbeddedBroker::launch);
     }
 

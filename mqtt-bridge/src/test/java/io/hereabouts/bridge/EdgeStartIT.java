@@ -4,15 +4,21 @@ import static io.hereabouts.bridge.EdgeStack.descriptor;
 import static io.hereabouts.bridge.EdgeStack.neighborhood;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.avro.Subscription;
+import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.record.Framing;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
@@ -23,6 +29,7 @@ import java.util.List;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What an edge finds when it starts, and what it leaves when it cannot. */
 class EdgeStartIT {
@@ -52,16 +59,40 @@ class EdgeStartIT {
     }
 
     @Test
-    void shouldLeaveNoFilesWhenItsPortIsInUse() throws Exception {
+    void shouldLeaveNothingWhenItsPortIsInUse() throws Exception {
         try (EdgeStack stack = new EdgeStack();
                 ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
             int port = taken.getLocalPort();
 
             assertThatIllegalStateException()
                     .isThrownBy(() -> stack.edge("e", b -> b.listen("localhost", port)))
-                    .withMessageContaining("HiveMQ did not start on localhost:" + port);
+                    .withMessageContainingAll("cannot listen on localhost:" + port, "set mqtt.port");
+            assertThat(stack.records(stack.topics.edges())).isEmpty();
 
             assertThat(directoriesOf(port)).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldLeaveNoLeaseAfterAFailedStartUnlessAnEarlierRunHadIt(@TempDir Path directory) throws Exception {
+        // HiveMQ cannot make its directories in a file, which is noticed after the lease is taken
+        Files.createFile(directory.resolve("mqtt"));
+        try (EdgeStack stack = new EdgeStack();
+                TopicAdmin admin = new TopicAdmin(stack.kafka, stack.topics)) {
+            EdgeId edge = EdgeId.of("e");
+            String deliveries = stack.topics.deliveries(edge);
+
+            assertThatThrownBy(() -> stack.persistentEdge(directory)).isInstanceOf(UncheckedIOException.class);
+            assertThat(stack.table(stack.topics.edges())).isEmpty();
+            await().until(() -> admin.partitionsOf(deliveries).isEmpty());
+
+            try (EdgesLog log = new EdgesLog(stack.kafka, "earlier", stack.topics)) {
+                var unused = log.write(
+                        Keys.lease(edge), Framing.encode(new EdgeLease("h", deliveries, 1, 0L, 1, "earlier")));
+            }
+            assertThatThrownBy(() -> stack.persistentEdge(directory)).isInstanceOf(UncheckedIOException.class);
+            assertThat(stack.table(stack.topics.edges())).containsOnlyKeys("e");
+            assertThat(admin.partitionsOf(deliveries)).isPresent();
         }
     }
 

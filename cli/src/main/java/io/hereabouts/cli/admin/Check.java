@@ -15,12 +15,14 @@ record Check(String name, State state, String detail, long millis) {
     /** The verdict. */
     enum State {
         OK,
+        /** Nothing is broken now, but something needs attention. */
+        WARNING,
         FAILED,
         SKIPPED;
 
         @Override
         public String toString() {
-            return this == FAILED ? "FAILED" : name().toLowerCase(Locale.ROOT);
+            return this == FAILED || this == WARNING ? name() : name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -50,6 +52,11 @@ record Check(String name, State state, String detail, long millis) {
     /** Something else must be put right first, or there is nothing to look at. */
     static Check skipped(String name, String why) {
         return new Check(name, State.SKIPPED, why, 0);
+    }
+
+    /** This check, with a warning in place of a failure. */
+    Check atMostWarning() {
+        return state == State.FAILED ? new Check(name, State.WARNING, detail, millis) : this;
     }
 
     boolean isOk() {

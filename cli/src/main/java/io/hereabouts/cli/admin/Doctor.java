@@ -2,11 +2,14 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.MqttOptions;
+import io.hereabouts.cli.common.Plural;
 import io.hereabouts.launcher.LatestEntity;
 import io.hereabouts.launcher.Wiring;
+import io.hereabouts.launcher.expansion.LeaseHolder;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.replay.mqtt.MqttFailures;
 import io.hereabouts.resolver.world.postgis.PostgisStatus;
+import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.locationtech.jts.geom.Coordinate;
 
@@ -43,6 +47,11 @@ final class Doctor {
     List<Check> examine() throws InterruptedException {
         boolean kafka = check("kafka", this::kafka);
         boolean topics = check("topics", kafka, "Kafka", this::topics);
+        // a silent edge harms no client of the others
+        checks.add(
+                topics
+                        ? Check.of("leases", this::leases).atMostWarning()
+                        : Check.skipped("leases", "fix the " + (kafka ? "topics" : "Kafka") + " first"));
         if (wiring.settings().world().kind() == StackSettings.Kind.POSTGIS) {
             check("postgis", this::postgis);
         } else if (kafka) {
@@ -90,7 +99,19 @@ final class Doctor {
             if (!problems.isEmpty()) {
                 throw new FailedException(String.join("; ", problems));
             }
-            return fixed.size() + " as they should be";
+            return fixed.size() + " exist and are correct";
+        }
+    }
+
+    private String leases() throws FailedException {
+        try (EdgesLog log = new EdgesLog(wiring.kafka(), "hereabouts-doctor", wiring.topics())) {
+            List<LeaseHolder> all = LeaseHolder.all(log, wiring.router().edgeTimeout());
+            List<LeaseHolder> silent =
+                    all.stream().filter(LeaseHolder::isSilent).toList();
+            if (!silent.isEmpty()) {
+                throw new FailedException(LeaseHolder.describe(silent));
+            }
+            return Plural.of(all.size(), "edge sends", "edges send") + " heartbeats";
         }
     }
 
@@ -115,8 +136,8 @@ final class Doctor {
             DoctorClient.connect(mqtt).close();
             return mqtt.address() + " accepts clients";
         } catch (Exception e) {
-            throw new FailedException("cannot connect to " + mqtt.address() + ": " + MqttFailures.of(e)
-                    + "; start 'hereabouts edge', or name another with -h and -p");
+            throw new FailedException("cannot connect to " + mqtt.address() + ": "
+                    + advised(e, "start 'hereabouts edge', or name another with -h and -p"));
         }
     }
 
@@ -129,7 +150,7 @@ final class Doctor {
             client.subscribe(DoctorClient.topic(), descriptor(place, "hereabouts-doctor"));
             return "resolves a neighborhood in " + millis(begin) + " ms";
         } catch (Exception e) {
-            throw new FailedException(MqttFailures.of(e) + "; look at the log of 'hereabouts resolver'");
+            throw new FailedException(advised(e, "look at the log of 'hereabouts resolver'"));
         }
     }
 
@@ -145,6 +166,8 @@ final class Doctor {
                     return "delivers to a plain subscriber";
                 }
             }
+        } catch (ExecutionException | FailedException e) {
+            throw new FailedException(advised(e, "look at the log of the edge"));
         }
         throw new FailedException("a publication with an entity did not come back within " + ROUTER_TIMEOUT.toSeconds()
                 + " s; look at the log of 'hereabouts router'");
@@ -171,6 +194,15 @@ final class Doctor {
             }
             return "SUBACK after " + subscribed + " ms, publication back after " + millis(published) + " ms";
         }
+    }
+
+    /** The failure and what to do: to log in if the reason code is 0x86 or 0x87, else {@code otherwise}. */
+    private static String advised(Exception failure, String otherwise) {
+        String reason = MqttFailures.of(failure);
+        return reason + "; "
+                + (reason.contains("0x86 ") || reason.contains("0x87 ")
+                        ? "give -u and -P of a user who may subscribe and publish to hereabouts-doctor/#"
+                        : otherwise);
     }
 
     private static String descriptor(String wkt, String category) {

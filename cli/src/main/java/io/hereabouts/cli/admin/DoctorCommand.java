@@ -1,25 +1,22 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.schemas.settings.StackSettings;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code doctor}: is everything there, and does it work? */
 @Command(
         name = "doctor",
         description = {
-            "Checks Kafka, its topics, the world, edge, resolver and router, and makes a round trip with a publication.",
-            "One line each: ok, FAILED with what to do, or skipped. Exit code 0 if nothing failed, else 1."
+            "Checks Kafka, topics, leases, world, edge, resolver and router, and makes a round trip with a publication.",
+            "One line each: ok, WARNING or FAILED with what to do, or skipped. Exit code 0 if nothing failed, else 1."
         })
 public final class DoctorCommand implements Callable<Integer> {
 
@@ -31,8 +28,8 @@ public final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private MqttOptions mqtt;
 
-    @Option(names = "--json", description = "print the checks as a JSON list")
-    private boolean json;
+    @Mixin
+    private Findings findings;
 
     @Spec
     private CommandSpec spec;
@@ -53,12 +50,6 @@ public final class DoctorCommand implements Callable<Integer> {
         // wrong options are refused before anything is looked at
         var unused = mqtt.client();
         List<Check> checks = new Doctor(Wiring.of(settings), mqtt).examine();
-        PrintWriter out = spec.commandLine().getOut();
-        if (json) {
-            out.println(Json.of(checks));
-        } else {
-            checks.forEach(out::println);
-        }
-        return checks.stream().anyMatch(check -> check.state() == Check.State.FAILED) ? 1 : 0;
+        return findings.report(checks, checks, checks.stream().noneMatch(check -> check.state() == Check.State.FAILED));
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
+import io.hereabouts.cli.common.Plural;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -77,8 +78,10 @@ final class EdgeClientQuery {
         return new Answer(
                 report,
                 url + ": " + (report.path("connected").asBoolean() ? "connected" : "not connected") + ", "
-                        + report.path("subscriptions").size() + " active subscriptions, "
-                        + deliveries.path("withBroker").asInt() + " deliveries not acknowledged, "
+                        + Plural.of(report.path("subscriptions").size(), "active subscription", "active subscriptions")
+                        + ", "
+                        + Plural.of(deliveries.path("withBroker").asInt(), "delivery", "deliveries")
+                        + " not acknowledged, "
                         + deliveries.path("waiting").asInt() + " waiting, last dropped: "
                         + (drop.isMissingNode()
                                 ? "none"

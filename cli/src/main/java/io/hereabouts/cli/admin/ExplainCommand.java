@@ -7,15 +7,16 @@ import io.hereabouts.bridge.diagnostics.Explanation.Step;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
-import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Wiring;
+import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.schemas.settings.StackSettings;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
@@ -56,8 +57,8 @@ public final class ExplainCommand implements Callable<Integer> {
             description = "where the client's edge has its metrics and health; default: http.host and http.port")
     private @Nullable String edgeHttp;
 
-    @Option(names = "--json", description = "print the findings as JSON")
-    private boolean json;
+    @Mixin
+    private Findings findings;
 
     @Spec
     private CommandSpec spec;
@@ -85,32 +86,48 @@ public final class ExplainCommand implements Callable<Integer> {
             throw new FailedException("Kafka at " + wiring.kafka().bootstrapServers() + ": " + e.getMessage());
         }
         EdgeClientQuery.Answer edge = EdgeClientQuery.fetch(http, client);
-        PrintWriter out = spec.commandLine().getOut();
-        if (json) {
-            out.println(Json.of(new Explained(paths, edge.report())));
-        } else {
-            print(paths, out);
-            out.println(edge.text());
-        }
-        return paths.stream().anyMatch(Path::holds) ? 0 : 1;
+        Explained explained = new Explained(isUnknown(about, settings, wiring), paths, edge.report());
+        return findings.report(explained, lines(explained, edge.text()), explained.isDelivered());
     }
 
     /** What is printed as JSON. */
-    private record Explained(List<Path> subscriptions, JsonNode edge) {}
+    private record Explained(boolean unknownEntity, List<Path> subscriptions, JsonNode edge) {
 
-    private void print(List<Path> paths, PrintWriter out) {
-        if (paths.isEmpty()) {
-            out.println("client " + client + " has no subscription that publications with an entity may reach:"
+        private boolean isDelivered() {
+            return subscriptions.stream().anyMatch(Path::holds);
+        }
+    }
+
+    /** False, too, if the world cannot be asked: the rest of the explanation does not need it. */
+    private boolean isUnknown(EntityId about, StackSettings settings, Wiring wiring) throws Exception {
+        try (WorldSource world = Connections.world(settings, wiring)) {
+            return world.world().entity(about).isEmpty();
+        } catch (WorldUnavailableException e) {
+            spec.commandLine().getErr().println("warning: cannot look " + about + " up: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private List<String> lines(Explained explained, String edge) {
+        List<String> lines = new ArrayList<>();
+        if (explained.unknownEntity()) {
+            lines.add(
+                    "the world has no entity " + entity + ", so it is in no neighborhood; see 'hereabouts world list'");
+        }
+        if (explained.subscriptions().isEmpty()) {
+            lines.add("client " + client + " has no subscription that publications with an entity may reach:"
                     + " it is not connected, its session has ended, or its SUBSCRIBE was refused");
         }
-        for (Path path : paths) {
-            out.println(path.subscription());
+        for (Path path : explained.subscriptions()) {
+            lines.add(path.subscription());
             for (Step step : path.steps()) {
-                out.println((step.holds() ? "  ok      " : "  BUT     ") + step.text());
+                lines.add((step.holds() ? "  ok      " : "  BUT     ") + step.text());
             }
         }
-        if (paths.stream().anyMatch(Path::holds)) {
-            out.println("It goes to the client's edge. What has become of it there:");
+        if (explained.isDelivered()) {
+            lines.add("It goes to the client's edge. What has become of it there:");
         }
+        lines.add(edge);
+        return lines;
     }
 }

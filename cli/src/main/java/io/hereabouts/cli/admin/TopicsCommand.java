@@ -1,14 +1,12 @@
 package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.Connections;
-import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -43,8 +41,8 @@ public final class TopicsCommand {
                 description = "of publications and filters; default: topics.partitions")
         private int partitions;
 
-        @Option(names = "--json", description = "print what is wrong as a JSON list")
-        private boolean json;
+        @Mixin
+        private Findings findings;
 
         @Spec
         private CommandSpec spec;
@@ -59,7 +57,7 @@ public final class TopicsCommand {
                 List<TopicSpec> fixed = admin.currentCatalogue().fixed();
                 List<String> created = admin.create(fixed);
                 created.forEach(name -> spec.commandLine().getErr().println("created " + name));
-                return report(admin.check(fixed), json, spec);
+                return report(admin.check(fixed), findings);
             }
         }
     }
@@ -73,11 +71,8 @@ public final class TopicsCommand {
         @Mixin
         private SettingsOptions options;
 
-        @Option(names = "--json", description = "print what is wrong as a JSON list")
-        private boolean json;
-
-        @Spec
-        private CommandSpec spec;
+        @Mixin
+        private Findings findings;
 
         @Override
         public Integer call() throws Exception {
@@ -85,20 +80,13 @@ public final class TopicsCommand {
             TopicCatalogue topics = Settings.topics(settings);
             Connections.kafka(settings);
             try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics)) {
-                return report(admin.check(admin.currentCatalogue().fixed()), json, spec);
+                return report(admin.check(admin.currentCatalogue().fixed()), findings);
             }
         }
     }
 
-    private static int report(List<String> problems, boolean json, CommandSpec spec) {
-        PrintWriter out = spec.commandLine().getOut();
-        if (json) {
-            out.println(Json.of(problems));
-        } else if (problems.isEmpty()) {
-            out.println("all Kafka topics are as they should be");
-        } else {
-            problems.forEach(out::println);
-        }
-        return problems.isEmpty() ? 0 : 1;
+    private static int report(List<String> problems, Findings findings) {
+        return findings.report(
+                problems, problems.isEmpty() ? List.of("all Kafka topics are correct") : problems, problems.isEmpty());
     }
 }

@@ -4,12 +4,14 @@ import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Wiring;
+import io.hereabouts.launcher.expansion.LeaseHolder;
 import io.hereabouts.launcher.expansion.PartitionExpansion;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.settings.StackSettings;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
@@ -97,7 +99,8 @@ final class TopicsExpandCommand implements Callable<Integer> {
                 + now.next()
                         .map(next -> ", expanding to " + next + (now.switching() ? ", to which publications go" : ""))
                         .orElse(""));
-        out.println("edges that are waited for: " + String.join(", ", expansion.edges()));
+        List<LeaseHolder> edges = expansion.edges();
+        out.println("would wait for: " + (edges.isEmpty() ? "no edge" : LeaseHolder.describe(edges)));
         if (abort) {
             out.println("would remove "
                     + now.next().map(Generation::toString).orElse("what an earlier expansion has left, if anything"));
@@ -105,10 +108,8 @@ final class TopicsExpandCommand implements Callable<Integer> {
         }
         Generation next = now.next().orElse(now.following(partitions));
         out.println("would do, where it is not done yet:");
-        out.println("  1. create the Kafka topics of " + next);
-        out.println("  2. let resolvers fill it, and wait until all interests of all edges are active in it");
-        out.println("  3. let edges publish to it, and make publications of " + now.current() + " refuse writes");
-        out.println("  4. wait until all of " + now.current() + " is routed, then route " + next);
-        out.println("  5. remove the Kafka topics and groups of " + now.current());
+        out.println("  1. create the Kafka topics of " + next + ", and let the resolvers populate its filters");
+        out.println("  2. switch publishers to it, once all interests of all edges are active in it");
+        out.println("  3. switch routers to it, once " + now.current() + " is fully routed, and delete that");
     }
 }

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -65,12 +64,11 @@ public final class PartitionExpansion implements AutoCloseable {
         return GenerationsTopic.read(wiring.kafka(), topics, READ_TIMEOUT);
     }
 
-    /** The edges that have a lease: each is waited for. */
-    public Set<String> edges() {
-        edges.readToEnd();
-        Set<String> names = new TreeSet<>();
-        edges.registry().leases().keySet().forEach(edge -> names.add(edge.value()));
-        return names;
+    /** The edges that are waited for: all that have a lease and are not ignored. */
+    public List<LeaseHolder> edges() {
+        return LeaseHolder.all(edges, wiring.router().edgeTimeout()).stream()
+                .filter(holder -> !ignoredEdges.contains(holder.edge().value()))
+                .toList();
     }
 
     /**
@@ -254,18 +252,14 @@ public final class PartitionExpansion implements AutoCloseable {
 
     private void awaitEdges(String who, Predicate<Lease> isDone)
             throws ExecutionException, InterruptedException, TimeoutException {
-        await("edges " + who, () -> waitingFor(isDone).isEmpty(), () -> ": " + String.join(", ", waitingFor(isDone)));
+        await(
+                "edges " + who,
+                () -> waitingFor(isDone).isEmpty(),
+                () -> ": " + LeaseHolder.describe(waitingFor(isDone)));
     }
 
-    private Set<String> waitingFor(Predicate<Lease> isDone) {
-        Set<String> waiting = new TreeSet<>();
-        edges.readToEnd();
-        edges.registry().leases().forEach((edge, lease) -> {
-            if (!isDone.test(lease) && !ignoredEdges.contains(edge.value())) {
-                waiting.add(edge + " on " + lease.host());
-            }
-        });
-        return waiting;
+    private List<LeaseHolder> waitingFor(Predicate<Lease> isDone) {
+        return edges().stream().filter(holder -> !isDone.test(holder.lease())).toList();
     }
 
     private interface Condition {

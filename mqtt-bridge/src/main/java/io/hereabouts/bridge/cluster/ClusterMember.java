@@ -28,7 +28,13 @@ public final class ClusterMember {
     private final Lease lease;
     private final LeaseWatch watch;
 
-    private ClusterMember(EdgeRuntime runtime, Lease lease, LeaseWatch watch) {
+    /** Whether Kafka had no lease of this id, and so nothing of an earlier run. */
+    private final boolean isNew;
+
+    private volatile boolean hasListened;
+
+    private ClusterMember(EdgeRuntime runtime, Lease lease, LeaseWatch watch, boolean isNew) {
+        this.isNew = isNew;
         this.runtime = runtime;
         this.lease = lease;
         this.watch = watch;
@@ -76,7 +82,11 @@ public final class ClusterMember {
                     LOG.error("{}; stopping this edge", reason);
                     runtime.fence(reason);
                 }));
-        ClusterMember member = new ClusterMember(runtime, lease, watch);
+        ClusterMember member = new ClusterMember(runtime, lease, watch, predecessor.isEmpty());
+        if (member.isNew) {
+            runtime.own(member::leave);
+        }
+        runtime.afterStart(() -> member.hasListened = true);
         runtime.watch(watch.health());
         runtime.checkReadiness(member::checkLease);
         runtime.afterStart(() -> runtime.loop().execute(lease::renew));
@@ -91,16 +101,25 @@ public final class ClusterMember {
      * be called before an earlier run's state is recovered: resolvers clean up after an edge only while it has a lease.
      */
     public void leaveOnClose() {
-        runtime.own(this::leave);
+        if (!isNew) {
+            runtime.own(this::leave);
+        }
     }
 
-    /** If sessions are persistent the lease stays, so that what comes for them is kept for {@code edge.expiry}. */
-    private void leave() {
+    /**
+     * If sessions are persistent the lease stays, so that what comes for them is kept for {@code edge.expiry}. A new
+     * edge that never listened has no sessions, and leaves neither lease nor Kafka topic.
+     */
+    private void leave() throws InterruptedException {
         // first: it would take the end of the lease for a loss
         watch.close();
+        boolean neverServed = isNew && !hasListened;
+        if (neverServed && !runtime.isFenced()) {
+            KafkaTopics.delete(runtime.config(), FLUSH_TIMEOUT);
+        }
         long start = System.nanoTime();
         if (runtime.await(runtime::isFlushed, FLUSH_TIMEOUT)
-                && !runtime.config().persistsSessions()) {
+                && (neverServed || !runtime.config().persistsSessions())) {
             runtime.loop().execute(lease::end);
             var unused = runtime.await(lease::isStored, FLUSH_TIMEOUT.minusNanos(System.nanoTime() - start));
         }

@@ -14,10 +14,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DeleteTopicsOptions;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Checks the Kafka topics that an edge needs, and creates its own. Stateless. */
+/** Checks the Kafka topics that an edge needs, and creates and deletes its own. Stateless. */
 final class KafkaTopics {
 
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaTopics.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private KafkaTopics() {}
@@ -63,6 +69,20 @@ final class KafkaTopics {
         } catch (ExecutionException e) {
             throw new IllegalStateException(
                     "Kafka topic " + topics.deliveries(edge) + " cannot be created: " + e.getCause(), e);
+        }
+    }
+
+    /** Deletes the edge's own Kafka topic; a failure is logged. To be called by the process that has its lease. */
+    static void delete(EdgeConfig config, Duration timeout) throws InterruptedException {
+        String topic = config.topics().deliveries(config.edge());
+        try (Admin admin = Admin.create(config.kafka().base("hereabouts-edge-" + config.edge() + "-leave"))) {
+            admin.deleteTopics(List.of(topic), new DeleteTopicsOptions().timeoutMs((int) timeout.toMillis()))
+                    .all()
+                    .get();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                LOG.warn("Failed to delete Kafka topic {}: {}", topic, String.valueOf(e.getCause()));
+            }
         }
     }
 }

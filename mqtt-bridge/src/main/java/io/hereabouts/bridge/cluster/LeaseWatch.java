@@ -96,9 +96,7 @@ final class LeaseWatch implements AutoCloseable {
                 }
             }
             case LEASE_DELETED ->
-                lose(
-                        Loss.EXPIRED,
-                        "it was taken for gone: nothing was heard of it for edge.expiry, nor when it was asked");
+                lose(Loss.EXPIRED, "a resolver removed it after edge.expiry without a heartbeat; start it again");
             case REMOVAL -> LOG.debug("Removal of edge {}", edge);
         }
     }

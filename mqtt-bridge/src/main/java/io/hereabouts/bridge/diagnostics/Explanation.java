@@ -215,17 +215,19 @@ public final class Explanation {
     private Step lease(EdgeId edge, EdgeRegistry edges) {
         Lease lease = edges.lease(edge);
         if (lease == null) {
-            return new Step(false, "edge " + edge + " has no lease: it does not run");
+            return new Step(false, "edge " + edge + " has no lease: it does not run; start it");
         }
-        Duration silent = Duration.ofMillis(Math.max(0, clock.millis() - lease.appendedAt()));
+        Duration silent = lease.age(clock.millis());
+        boolean alive = silent.compareTo(leaseAge) < 0;
         return new Step(
-                silent.compareTo(leaseAge) < 0, "edge " + edge + " was last heard of " + silent.toSeconds() + " s ago");
+                alive,
+                "edge " + edge + " was last heard of " + silent.toSeconds() + " s ago" + (alive ? "" : "; start it"));
     }
 
     private Step member(@Nullable ConsumerRecord<byte[], byte[]> slice) {
         if (slice == null) {
             return new Step(
-                    false, "the neighborhood has no entity in " + filters + ", which is where " + entity + " is");
+                    false, entity + " is not in the neighborhood, which has no entity in its partition " + filters);
         }
         try {
             Slice read = Framing.decode(slice.value(), Slice.class);
@@ -237,8 +239,8 @@ public final class Explanation {
             SliceIds.decode(packed, read.getCount(), each -> found[0] |= Arrays.equals(each, id));
             return new Step(
                     found[0],
-                    "of the " + read.getTotal() + " entities of the neighborhood, by world version "
-                            + read.getWorldVersion() + ", " + entity + (found[0] ? " is one" : " is none"));
+                    entity + (found[0] ? " is" : " is not") + " in the neighborhood (size " + read.getTotal()
+                            + ", world version " + read.getWorldVersion() + ")");
         } catch (UndecodableException e) {
             return new Step(false, "the slice in " + filters + " cannot be read: " + e.getMessage());
         }
@@ -278,7 +280,7 @@ public final class Explanation {
         }
 
         Step routes() {
-            return new Step(lag == 0, lag + " publications of the partition are not routed yet");
+            return new Step(lag == 0, "the routers' lag on its partition is " + lag);
         }
     }
 
