@@ -233,10 +233,13 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     .filter(verdict -> verdict.code() == ReasonCode.SUCCESS)
                     .map(Verdict::reason)
                     .forEach(reasons);
-            subscribe.neighborhood().ifPresent(neighborhood -> statuses.describe(neighborhood, (warning, entities) -> {
-                reasons.add(warning);
-                suback.getUserProperties().addUserProperty(UserPropertyNames.ENTITIES, String.valueOf(entities));
-            }));
+            subscribe
+                    .neighborhood()
+                    .ifPresent(neighborhood -> statuses.describe(neighborhood, (warning, entities) -> {
+                        reasons.add(warning);
+                        suback.getUserProperties()
+                                .addUserProperty(UserPropertyNames.ENTITIES, String.valueOf(entities));
+                    }));
             String text = reasons.build()
                     .filter(reason -> !reason.isEmpty())
                     .distinct()

@@ -68,13 +68,12 @@ public final class EdgeMetrics {
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"
                         + " descriptor hidden_topic malformed_topic_filter not_authorized long_topic_filter deep_topic_filter"
-                        + " many_status_filters not_active resolver");
+                        + " many_status_filters not_active resolver misspelt_property");
         register("ignored", "reason", "undecodable bug failed_batch fenced_owner no_subscription");
         register("leases.lost", "reason", "superseded expired");
         register("security.reloads", "outcome", "applied refused");
         register("bridged", "direction", "out in");
         register("rerouted", "to", "member edge");
-        register("unserved", "reason", "shared");
         register("statuses", "outcome", "sent not_sent");
         register(
                 "reconciled",

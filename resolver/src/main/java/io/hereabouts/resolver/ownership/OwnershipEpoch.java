@@ -9,9 +9,11 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The time between claiming partitions of {@code interests} and losing them, with a number that no other owner has.
@@ -112,7 +114,7 @@ public final class OwnershipEpoch {
     public boolean mayWrite() {
         if (isOpen() && System.nanoTime() - renewedAt > leaseNanos) {
             // this process was paused, or is cut off from Kafka
-            fail(new IllegalStateException("fenced: Kafka has accepted no commit within the session timeout"));
+            fail(new TimeoutException("fenced: Kafka has accepted no commit within the session timeout"));
         }
         return isOpen();
     }
@@ -130,7 +132,9 @@ public final class OwnershipEpoch {
     /** Ends the epoch because a read or write has failed; the next one restores the state from Kafka. */
     public void fail(Throwable cause) {
         if (isOpen()) {
-            LOG.warn("Ownership epoch {} has failed; restoring the state from Kafka: {}", number, cause.toString());
+            // a timeout is an outage, which the process logs once
+            LOG.atLevel(cause instanceof TimeoutException ? Level.INFO : Level.WARN)
+                    .log("Ownership epoch {} has failed; restoring the state from Kafka: {}", number, cause.toString());
         }
         failed = true;
     }
