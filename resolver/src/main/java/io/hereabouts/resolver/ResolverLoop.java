@@ -198,8 +198,9 @@ final class ResolverLoop implements PerGeneration.Part {
             } catch (WakeupException e) {
                 LOG.debug("Woken up");
             } catch (KafkaException e) {
-                // a timeout is an outage, which the process logs once
-                LOG.atLevel(e instanceof TimeoutException ? Level.DEBUG : Level.WARN)
+                // both follow from an outage, which the process logs once
+                boolean outage = e instanceof TimeoutException || e instanceof CommitFailedException;
+                LOG.atLevel(outage ? Level.INFO : Level.WARN)
                         .log("Kafka has failed; restoring the state: {}", e.toString());
                 endEpoch();
                 mustRestore = true;

@@ -8,6 +8,7 @@ import io.hereabouts.launcher.expansion.LeaseHolder;
 import io.hereabouts.launcher.expansion.PartitionExpansion;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.settings.StackSettings;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -79,7 +80,7 @@ final class TopicsExpandCommand implements Callable<Integer> {
                     out.flush();
                 })) {
             if (dryRun) {
-                explain(expansion, out);
+                explain(expansion, wiring.topics(), out);
             } else if (abort) {
                 expansion.abort();
             } else {
@@ -93,7 +94,7 @@ final class TopicsExpandCommand implements Callable<Integer> {
         }
     }
 
-    private void explain(PartitionExpansion expansion, PrintWriter out) throws Exception {
+    private void explain(PartitionExpansion expansion, TopicCatalogue topics, PrintWriter out) throws Exception {
         Generations now = expansion.now();
         out.println("now: " + now.current()
                 + now.next()
@@ -108,8 +109,9 @@ final class TopicsExpandCommand implements Callable<Integer> {
         }
         Generation next = now.next().orElse(now.following(partitions));
         out.println("would do, where it is not done yet:");
-        out.println("  1. create the Kafka topics of " + next + ", and let the resolvers populate its filters");
-        out.println("  2. switch publishers to it, once all interests of all edges are active in it");
-        out.println("  3. switch routers to it, once " + now.current() + " is fully routed, and delete that");
+        out.println("  1. create " + topics.at(next).publications() + " and "
+                + topics.at(next).filters() + ", and let the resolvers populate the filters");
+        out.println("  2. switch publishers to " + next + ", once all interests of all edges are active in it");
+        out.println("  3. switch routers once " + now.current() + " is fully routed, and delete its Kafka topics");
     }
 }
