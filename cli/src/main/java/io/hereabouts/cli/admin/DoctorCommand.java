@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "doctor",
         description = {
-            "Checks Kafka, topics, leases, world, edge, resolver and router, and makes a round trip with a publication.",
+            "Checks Kafka, topics, leases, world, edge, resolver and router, and sends a publication end to end.",
             "One line each: ok, WARNING or FAILED with what to do, or skipped. Exit code 0 if nothing failed, else 1."
         })
 public final class DoctorCommand implements Callable<Integer> {

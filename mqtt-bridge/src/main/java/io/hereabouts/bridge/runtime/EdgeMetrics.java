@@ -57,8 +57,8 @@ public final class EdgeMetrics {
         refusals(
                 "connect",
                 "will_second_entity will_bad_entity will_unknown_entity will_too_large will_retained_full"
-                        + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials no_role"
-                        + " takeover keys_unavailable busy many_failures bug");
+                        + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
+                        + " no_role takeover keys_unavailable busy many_failures bug");
         refusals("connection", "expired not_admitted acl_changed slow taken_over takeover");
         refusals(
                 "publish",
@@ -67,8 +67,8 @@ public final class EdgeMetrics {
         refusals(
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"
-                        + " descriptor hidden_topic malformed_topic_filter not_authorized long_topic_filter deep_topic_filter"
-                        + " many_status_filters not_active resolver misspelt_property");
+                        + " descriptor hidden_topic malformed_topic_filter not_authorized long_topic_filter"
+                        + " deep_topic_filter many_status_filters not_active resolver misspelt_property");
         register("ignored", "reason", "undecodable bug failed_batch fenced_owner no_subscription");
         register("leases.lost", "reason", "superseded expired");
         register("security.reloads", "outcome", "applied refused");

@@ -31,7 +31,7 @@ public final class EdgeRegistry {
      */
     public record Lease(String run, String host, int generation, int ready, long offset, long appendedAt) {
 
-        /** The time since the heartbeat; {@code now} is milliseconds since 1970, of a clock that is about as Kafka's. */
+        /** The time since the heartbeat; {@code now} is milliseconds since 1970, about as Kafka's. */
         public Duration age(long now) {
             return Duration.ofMillis(Math.max(0, now - appendedAt));
         }
