@@ -71,7 +71,8 @@ final class TopicCache {
                 return state == YES;
             }
         } else {
-            states = Arrays.copyOf(states, word + 1);
+            // doubled, or a new name with many candidates would copy the array for each of them
+            states = Arrays.copyOf(states, Math.min(Math.max(word + 1, 2 * states.length), MAX_CACHED_FILTERS >>> 5));
             young.bytes += 8L * (states.length - entry.states.length);
             entry.states = states;
         }
