@@ -1,6 +1,8 @@
 package io.hereabouts.model.index;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,7 +23,7 @@ final class BruteForce {
     private record InterestKey(String neighborhood, String filter, String edge) {}
 
     private final Map<String, Write> slices = new HashMap<>();
-    private final Map<InterestKey, Write> interests = new HashMap<>();
+    private final Map<String, Map<InterestKey, Write>> interests = new HashMap<>();
     private final Map<String, String[]> levels = new HashMap<>();
 
     void slice(String neighborhood, long epoch, long version, boolean removal, Set<String> ids) {
@@ -29,47 +31,58 @@ final class BruteForce {
     }
 
     void interest(String neighborhood, String filter, String edge, long epoch, long version, boolean removal) {
-        put(interests, new InterestKey(neighborhood, filter, edge), new Write(epoch, version, removal, Set.of()));
+        put(
+                interestsIn(neighborhood),
+                new InterestKey(neighborhood, filter, edge),
+                new Write(epoch, version, removal, Set.of()));
     }
 
     boolean isActive(String neighborhood, String filter, String edge) {
-        Write write = interests.get(new InterestKey(neighborhood, filter, edge));
+        Write write = interestsIn(neighborhood).get(new InterestKey(neighborhood, filter, edge));
         return write != null && !write.removal;
+    }
+
+    private Map<InterestKey, Write> interestsIn(String neighborhood) {
+        return interests.computeIfAbsent(neighborhood, n -> new HashMap<>());
     }
 
     /** Edge → matched neighborhoods. */
     Map<String, Set<String>> lookup(String entity, String topic) {
         Map<String, Set<String>> found = new TreeMap<>();
-        String[] name = levels(topic);
-        interests.forEach((key, write) -> {
-            if (write.removal || key.filter.startsWith("$share/") || !matches(levels(key.filter), 0, name, 0)) {
-                return;
-            }
-            Write slice = slices.get(key.neighborhood);
-            boolean inside =
-                    key.neighborhood.equals("*") || (slice != null && !slice.removal && slice.ids.contains(entity));
-            if (inside) {
+        for (InterestKey key : matching(entity, topic)) {
+            if (!key.filter.startsWith("$share/")) {
                 found.computeIfAbsent(key.edge, e -> new TreeSet<>()).add(key.neighborhood);
             }
-        });
+        }
         return found;
     }
 
     /** {@code neighborhood|$share/name/filter} → the edges of which one is to have the publication. */
     Map<String, Set<String>> groups(String entity, String topic) {
         Map<String, Set<String>> found = new TreeMap<>();
-        String[] name = levels(topic);
-        interests.forEach((key, write) -> {
-            if (write.removal || !key.filter.startsWith("$share/") || !matches(levels(key.filter), 0, name, 0)) {
-                return;
-            }
-            Write slice = slices.get(key.neighborhood);
-            if (key.neighborhood.equals("*") || (slice != null && !slice.removal && slice.ids.contains(entity))) {
+        for (InterestKey key : matching(entity, topic)) {
+            if (key.filter.startsWith("$share/")) {
                 found.computeIfAbsent(key.neighborhood + "|" + key.filter, g -> new TreeSet<>())
                         .add(key.edge);
             }
-        });
+        }
         return found;
+    }
+
+    private List<InterestKey> matching(String entity, String topic) {
+        List<InterestKey> matching = new ArrayList<>();
+        String[] name = levels(topic);
+        interests.forEach((neighborhood, writes) -> {
+            Write slice = slices.get(neighborhood);
+            if (neighborhood.equals("*") || (slice != null && !slice.removal && slice.ids.contains(entity))) {
+                writes.forEach((key, write) -> {
+                    if (!write.removal && matches(levels(key.filter), 0, name, 0)) {
+                        matching.add(key);
+                    }
+                });
+            }
+        });
+        return matching;
     }
 
     long pairs() {

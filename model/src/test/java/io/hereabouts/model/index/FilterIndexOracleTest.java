@@ -217,7 +217,8 @@ class FilterIndexOracleTest {
         }
 
         private void compareGroups(String entity, Map<String, Set<String>> expected, Map<String, String> chosen) {
-            assertThat(chosen).containsOnlyKeys(expected.keySet());
+            // not containsOnlyKeys, which searches the class path on each call
+            assertThat(chosen.keySet()).isEqualTo(expected.keySet());
             expected.forEach((group, members) -> assertThat(chosen.get(group))
                     .as("%s of %s", entity, group)
                     .isEqualTo(members.stream()

@@ -156,7 +156,7 @@ class FilterIndexTest {
     void shouldKeepAMillionTopicNamesAndTenThousandTopicFiltersWithinItsHeap() {
         long bound = 32 << 20;
         int filters = 10_000;
-        int entities = 100;
+        int entities = 1_000;
         int names = 1_000_000;
         long before = usedHeap();
         FilterIndex index = new FilterIndex(10, bound);
@@ -167,8 +167,8 @@ class FilterIndexTest {
         }
         long matched = 0;
         for (int n = 0; n < names; n++) {
-            // every filter is asked about in turn, and one lookup in a hundred is of a name that its candidates match
-            matched += lookup(index, "car-" + n / 100 % entities, "t/" + n % filters + "/" + n) ? 1 : 0;
+            // every filter is asked about in turn, and one lookup in a thousand is of a name that a candidate matches
+            matched += lookup(index, "car-" + n / entities % entities, "t/" + n % filters + "/" + n) ? 1 : 0;
         }
         long heap = usedHeap() - before;
         System.out.printf("FilterIndexTest: 10^6 topic names, 10^4 topic filters: %,d bytes of heap%n", heap);
