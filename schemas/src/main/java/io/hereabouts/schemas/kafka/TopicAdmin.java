@@ -1,5 +1,7 @@
 package io.hereabouts.schemas.kafka;
 
+import static java.util.Objects.requireNonNull;
+
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -62,14 +65,16 @@ public final class TopicAdmin implements AutoCloseable {
      * @return the names of the topics it created
      */
     public List<String> create(Collection<TopicSpec> topics) throws InterruptedException, ExecutionException {
+        Map<String, KafkaFuture<Void>> results = admin.createTopics(topics.stream()
+                        .map(topic -> new NewTopic(topic.name(), topic.partitions(), catalogue.replicationFactor())
+                                .configs(topic.settings()))
+                        .toList())
+                .values();
         List<String> created = new ArrayList<>();
         List<TopicPartition> toProbe = new ArrayList<>();
         for (TopicSpec topic : topics) {
             try {
-                admin.createTopics(List.of(new NewTopic(topic.name(), topic.partitions(), catalogue.replicationFactor())
-                                .configs(topic.settings())))
-                        .all()
-                        .get();
+                requireNonNull(results.get(topic.name())).get();
                 created.add(topic.name());
                 toProbe.addAll(partitions(topic.name(), topic.partitions()));
             } catch (ExecutionException e) {
