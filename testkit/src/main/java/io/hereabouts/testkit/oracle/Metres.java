@@ -49,6 +49,9 @@ final class Metres {
     }
 
     private static double toPiece(Coordinate p, Coordinate from, Coordinate to) {
+        if (from.equals2D(to)) {
+            return metres(p, from);
+        }
         double low = 0;
         double high = 1;
         while (high - low > 1e-6) {
