@@ -60,7 +60,7 @@ class EdgeKillIT {
 
     private final Started started = new Started();
     private final TestKafka broker = started.add(TestKafka.shared());
-    private final KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+    private final KafkaConnection kafka = new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
     private final TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 3, (short) 1, Duration.ofDays(1));
 
     @BeforeEach

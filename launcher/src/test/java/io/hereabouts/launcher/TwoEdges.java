@@ -46,7 +46,7 @@ final class TwoEdges implements AutoCloseable {
         this.directory = directory;
         try {
             TestKafka broker = started.add(TestKafka.shared());
-            kafka = KafkaConnection.to(broker.bootstrapServers());
+            kafka = new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
             topics = new TopicCatalogue(broker.prefix(), 3, (short) 1, Duration.ofDays(1));
             try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
                 admin.create(topics.fixed());

@@ -51,7 +51,7 @@ final class EdgeStack implements AutoCloseable {
 
     /** Closes the broker with the stack. */
     EdgeStack(TestKafka broker) {
-        this(broker, KafkaConnection.to(broker.bootstrapServers()));
+        this(broker, new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS));
     }
 
     /** Reaches the broker by another way, such as a proxy. */

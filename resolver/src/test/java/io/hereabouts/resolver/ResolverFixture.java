@@ -45,7 +45,7 @@ abstract class ResolverFixture {
         // Awaitility interrupts a condition that takes long, and Kafka's clients do not take that well
         Awaitility.pollInSameThread();
         broker = TestKafka.shared();
-        kafka = KafkaConnection.to(broker.bootstrapServers());
+        kafka = new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
     }
 
     @AfterAll

@@ -32,7 +32,7 @@ class FilterLoadsIT {
     @BeforeAll
     static void startKafka() throws Exception {
         broker = TestKafka.shared();
-        kafka = KafkaConnection.to(broker.bootstrapServers());
+        kafka = new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
     }
 
     @AfterAll

@@ -45,7 +45,7 @@ class RouterIT {
     @BeforeAll
     static void start() {
         broker = TestKafka.shared();
-        kafka = KafkaConnection.to(broker.bootstrapServers());
+        kafka = new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
     }
 
     @AfterAll

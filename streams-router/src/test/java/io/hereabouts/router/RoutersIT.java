@@ -107,7 +107,7 @@ class RoutersIT {
     }
 
     private KafkaConnection withBothGenerations() throws Exception {
-        KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+        KafkaConnection kafka = new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
             admin.create(topics.at(switched.published()).ofGeneration());

@@ -40,7 +40,8 @@ class LeaseClaimIT {
     private static final Duration AT_ONCE = Duration.ofMillis(1);
     private static final Duration PATIENT = Duration.ofSeconds(30);
 
-    private static final KafkaConnection CONNECTION = KafkaConnection.to(KAFKA.bootstrapServers());
+    private static final KafkaConnection CONNECTION =
+            new KafkaConnection(KAFKA.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
 
     @BeforeAll
     static void createTopics() throws Exception {

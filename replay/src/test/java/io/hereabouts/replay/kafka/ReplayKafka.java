@@ -28,7 +28,7 @@ final class ReplayKafka implements AutoCloseable {
     final TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 6, (short) 1, Duration.ofDays(1));
 
     KafkaConnection connection() {
-        return KafkaConnection.to(kafka.bootstrapServers());
+        return new KafkaConnection(kafka.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
     }
 
     /** Creates what Kafka topics are missing, and replays to them. */

@@ -55,7 +55,8 @@ class EdgeRemovalIT {
     private static final AtomicInteger EDGES = new AtomicInteger();
     private static final TestKafka KAFKA = TestKafka.shared();
     private static final TopicCatalogue TOPICS = new TopicCatalogue(KAFKA.prefix(), 1, (short) 1, Duration.ofDays(1));
-    private static final KafkaConnection CONNECTION = KafkaConnection.to(KAFKA.bootstrapServers());
+    private static final KafkaConnection CONNECTION =
+            new KafkaConnection(KAFKA.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
 
     private static final Publication PUBLICATION = new Publication(
             "t", "id", "c", "e", 1, false, 7L, null, null, null, null, null, List.of(), ByteBuffer.allocate(0));

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestKafka implements AutoCloseable {
 
+    /** Client settings that turn off JMX and telemetry, which take a tenth of the CPU time of short-lived clients. */
+    public static final Map<String, String> CLIENT_SETTINGS = Map.of(
+            CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG, "",
+            CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, "false");
+
     private static @Nullable String sharedServers;
 
     private final String bootstrapServers;

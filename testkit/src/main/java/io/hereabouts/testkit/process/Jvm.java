@@ -41,7 +41,8 @@ public final class Jvm {
 
     /** Tunes it to start fast and to share a small machine with many others; not for measurements. */
     public Jvm small(int heapMegabytes) {
-        return options(List.of("-Xmx" + heapMegabytes + "m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        return options(List.of(
+                "-Xmx" + heapMegabytes + "m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m"));
     }
 
     /** Appends options of the JVM. */

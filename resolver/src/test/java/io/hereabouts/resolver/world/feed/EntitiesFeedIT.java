@@ -57,7 +57,7 @@ class EntitiesFeedIT {
     static void startKafka() {
         Awaitility.pollInSameThread();
         broker = TestKafka.shared();
-        kafka = KafkaConnection.to(broker.bootstrapServers());
+        kafka = new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
     }
 
     @AfterAll
