@@ -57,9 +57,17 @@
     <it.timeout.seconds>1800</it.timeout.seconds>
     <it.excluded.tags>chaos,perf,real-data,slow</it.excluded.tags>
     <!-- ./verify builds two modules at a time. Modules that run alone, or whose tests mostly wait, set more forks. -->
+    <test.forks>1</test.forks>
     <it.forks>2</it.forks>
     <!-- Tests do not run long enough for the optimizing compiler, which would take half of their CPU time. -->
     <test.compiler.level>1</test.compiler.level>
+    <!-- Saves a sixth of a short-lived JVM's CPU time; the full tier runs without it. Huge pages are Linux's only.
+         No dead space is left after a collection, so that tests can measure the heap. -->
+    <test.jvm.tuning>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:MetaspaceSize=256m
+      -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.tuning>
+    <!-- HiveMQ asks for a full collection at each start. -->
+    <it.jvm.tuning>${test.jvm.tuning} -XX:+DisableExplicitGC</it.jvm.tuning>
   </properties>
 
   <dependencyManagement>
@@ -214,8 +222,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>2</forkCount>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.args}</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*SimulationTest.java</include>
@@ -236,7 +244,7 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${it.forks}</forkCount>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.args}</argLine>
+            <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${it.jvm.tuning} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*IT.java</include>
             </includes>
@@ -405,6 +413,8 @@
       <id>full</id>
       <properties>
         <it.excluded.tags/>
+        <test.jvm.tuning/>
+        <it.jvm.tuning/>
       </properties>
       <build>
         <plugins>
@@ -450,6 +460,8 @@
       <id>long</id>
       <properties>
         <it.excluded.tags/>
+        <test.jvm.tuning/>
+        <it.jvm.tuning/>
         <test.jvm.args>-Xmx2g -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200
           -Dhereabouts.resolver.descriptors=10000 -Dhereabouts.schemas.fuzz=1000000
           -Dhereabouts.failover.long=true -Dhereabouts.expansion.partitions=3,12,64

@@ -12,6 +12,7 @@
   <description>The hereabouts command</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <it.forks>3</it.forks>
   </properties>
 

@@ -12,8 +12,7 @@
   <description>Pure vocabulary and rules: topics, entities, neighborhood descriptor, filter index</description>
 
   <properties>
-    <!-- the tests of the index run long enough for the optimizing compiler -->
-    <test.compiler.level>4</test.compiler.level>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

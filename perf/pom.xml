@@ -13,6 +13,8 @@
 
   <properties>
     <it.forks>3</it.forks>
+    <!-- benchmarks measure the heap after System.gc() -->
+    <it.jvm.tuning/>
   </properties>
 
   <dependencies>

@@ -11,6 +11,10 @@
   <name>Hereabouts: schemas</name>
   <description>What crosses a process boundary: Avro records, Kafka topic catalogue, serdes, user properties, JSON Schema</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>

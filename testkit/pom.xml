@@ -83,14 +83,8 @@
                   <async>true</async>
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
-                  <arguments>
-                    <argument>-Xmx2g</argument>
-                    <argument>-XX:TieredStopAtLevel=${test.compiler.level}</argument>
-                    <argument>-classpath</argument>
-                    <classpath/>
-                    <argument>io.hereabouts.testkit.services.SharedServices</argument>
-                    <argument>${hereabouts.test.services}</argument>
-                  </arguments>
+                  <commandlineArgs>-Xmx2g -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} -classpath %classpath
+                    io.hereabouts.testkit.services.SharedServices "${hereabouts.test.services}"</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
