@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
@@ -34,7 +35,7 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
         if (settings.world().kind() == StackSettings.Kind.POSTGIS) {
             this.world = started.add(postgis(wiring));
             this.feed = Optional.empty();
-            this.dependencies = List.of(new Dependency("PostGIS at " + wiring.postgis(), this::notReady));
+            this.dependencies = List.of(new Dependency("PostGIS at " + wiring.postgis(), this::databaseProblems));
             return;
         }
         InMemoryWorld memory = started.add(new InMemoryWorld(wiring.resolution()));
@@ -79,6 +80,17 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
     /** What it needs besides Kafka. */
     List<Dependency> dependencies() {
         return dependencies;
+    }
+
+    private List<String> databaseProblems() {
+        try {
+            world.version();
+            return List.of();
+        } catch (WorldUnavailableException e) {
+            // its own message names the database, as the dependency does
+            return List.of(
+                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+        }
     }
 
     @Override
