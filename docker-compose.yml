@@ -126,7 +126,11 @@ services:
 
   # run --rm cli COMMAND: the files of FILES, by default this directory, are in its working directory
   cli:
-    <<: *hereabouts
+    image: hereabouts-cli
+    build:
+      context: .
+      dockerfile: docker/Dockerfile
+      target: cli
     profiles: ["cli"]
     environment: *world
     working_dir: /files

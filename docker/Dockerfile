@@ -1,5 +1,5 @@
-# Two images from one build: --target hereabouts is the command (router, resolver, topics, world, replay, perf, …),
-# --target edge is HiveMQ CE with the extension. No BuildKit needed.
+# Three images from one build: --target hereabouts is the command (router, resolver, topics, world, replay, perf, …),
+# --target cli adds GDAL for 'world import', --target edge is HiveMQ CE with the extension. No BuildKit needed.
 
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /src
@@ -33,3 +33,11 @@ ENV HIVEMQ_ALLOW_ALL_CLIENTS=false \
 USER 10000
 EXPOSE 1883 8000 9400
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["/opt/hereabouts/health"]
+
+# An image of its own: GDAL brings over a hundred packages, which the servers do not need.
+FROM hereabouts AS cli
+USER root
+RUN apt-get update \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends gdal-bin \
+    && rm -rf /var/lib/apt/lists/*
+USER hereabouts

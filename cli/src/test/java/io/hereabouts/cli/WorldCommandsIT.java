@@ -137,6 +137,30 @@ class WorldCommandsIT {
     }
 
     @Test
+    @Order(21)
+    void shouldNeitherImportNorDeleteIfOgr2ogrFailsMidway() throws Exception {
+        String utm =
+                """
+                {"type": "FeatureCollection", "crs": {"type": "name", "properties": {"name": "EPSG:25833"}},
+                 "features": [
+                  {"type": "Feature", "geometry": {"type": "Point", "coordinates": [390000, 5820000]}},
+                  {"type": "Feature", "geometry": {"type": "Point", "coordinates": [%s, 5820000]}},
+                  {"type": "Feature", "geometry": {"type": "Point", "coordinates": [392000, 5820000]}}]}""";
+        Path file = Files.writeString(directory.resolve("wells.geojson"), utm.formatted("391000"));
+        String[] wells = {"world", "import", file.toString(), "--number-ids", "--id-prefix=well/", "--delete-missing"};
+        String servers = "--kafka=" + stack.kafkaServers();
+        assertThat(CommandResult.of(wells, "--yes", "--category=well/old", servers)
+                        .code())
+                .isZero();
+
+        Files.writeString(file, utm.formatted("1e30"));
+        assertUsage(CommandResult.of(wells, "--yes", "--category=well/new", servers), "GDAL cannot read it: ");
+
+        assertThat(kafka("world", "list", "--category", "well").out().lines())
+                .containsExactly("well/1  well/old  Point", "well/2  well/old  Point", "well/3  well/old  Point");
+    }
+
+    @Test
     @Order(22)
     void shouldCheckCountAndExportTheWorld() throws Exception {
         CommandResult valid = kafka("world", "validate", "--json");

@@ -21,6 +21,7 @@ final class GdalProcess implements Closeable {
     private static final List<String> READ_ONLY =
             List.of("-oo", "WRITE_GFS=NO", "--config", "CPL_VSIL_GZIP_WRITE_PROPERTIES", "NO");
 
+    private final String program;
     private final Path file;
     private final Process process;
     private final CompletableFuture<Optional<String>> firstError;
@@ -36,6 +37,7 @@ final class GdalProcess implements Closeable {
         command.addAll(READ_ONLY);
         command.add(dataset(file));
         command.addAll(List.of(layers));
+        this.program = command.get(0);
         this.file = file;
         try {
             this.process = new ProcessBuilder(command).start();
@@ -103,9 +105,18 @@ final class GdalProcess implements Closeable {
         }
         Optional<String> error = firstError.join().map(line -> line.replaceFirst("ERROR \\d+: ", ""));
         if (code != 0 || error.isPresent()) {
-            throw new IOException(file + ": GDAL cannot read it: "
-                    + error.orElse(code == 1 ? "not a vector format that it knows" : "exit code " + code));
+            throw new IOException(file + ": GDAL cannot read it: " + error.orElse(silentFailure(code)));
         }
+    }
+
+    /** GDAL 3.6 prints no error for a file that no driver opens; ogrinfo is the first to see it. */
+    private String silentFailure(int code) {
+        if (code != 1 || !program.equals("ogrinfo")) {
+            return program + " ended with exit code " + code;
+        }
+        return extension(file).equals("zip")
+                ? "no vector data at the top of the archive; unpack it"
+                : "not a vector format that it knows";
     }
 
     @Override
