@@ -17,7 +17,7 @@ import java.nio.file.Path;
  */
 class HiveMqClient {
     public static void main(String[] args) throws Exception {
-        String descriptor = Files.readString(Path.of(args[1])).replaceAll("\\R", " ");
+        String descriptor = Files.readString(Path.of(args[1]));
         Mqtt5BlockingClient client = Mqtt5Client.builder()
                 .serverHost("127.0.0.1")
                 .serverPort(Integer.parseInt(args[0]))

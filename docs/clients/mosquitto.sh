@@ -1,7 +1,7 @@
 #!/bin/sh
 # Subscribes a neighborhood with mosquitto_sub and publishes a reading about an entity with mosquitto_pub.
 # usage: mosquitto.sh PORT DESCRIPTOR-FILE ENTITY
-port=$1 descriptor=$(tr '\n' ' ' <"$2") entity=$3
+port=$1 descriptor=$(cat "$2") entity=$3
 
 # -d prints "Subscribed" when the SUBACK arrives: from then on the subscription is active
 stdbuf -oL mosquitto_sub -V 5 -p "$port" -q 1 -t 'traffic/#' -C 1 -d -F 'got %t %P %p' \

@@ -4,7 +4,7 @@ const fs = require('fs')
 const mqtt = require('mqtt')
 
 const [port, file, entity] = process.argv.slice(2)
-const descriptor = JSON.stringify(JSON.parse(fs.readFileSync(file, 'utf8'))) // on one line
+const descriptor = fs.readFileSync(file, 'utf8')
 
 const client = mqtt.connect(`mqtt://127.0.0.1:${port}`, { protocolVersion: 5 })
 

@@ -2,7 +2,6 @@
 
 usage: paho_python.py PORT DESCRIPTOR-FILE ENTITY
 """
-import json
 import sys
 
 import paho.mqtt.client as mqtt
@@ -10,7 +9,7 @@ from paho.mqtt.packettypes import PacketTypes
 from paho.mqtt.properties import Properties
 
 port, file, entity = int(sys.argv[1]), sys.argv[2], sys.argv[3]
-descriptor = json.dumps(json.load(open(file, encoding="utf-8")))  # on one line
+descriptor = open(file, encoding="utf-8").read()
 
 
 def properties(packet, *pairs):
