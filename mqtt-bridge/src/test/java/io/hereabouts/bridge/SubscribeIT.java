@@ -26,8 +26,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -446,13 +447,13 @@ class SubscribeIT {
         client.publish("t", QOS_1, "x", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("x"));
 
-        List<Consumer<MqttTestClient>> malformed = List.of(
+        List<Function<MqttTestClient, Future<?>>> malformed = List.of(
                 c -> c.subscribeAsync("t\n", 1),
                 c -> c.async().subscribe(MqttPackets.subscription("t", QOS_1, "neighborhood", ONE + "\u0007")),
                 c -> c.publishAsync(MqttPackets.message("t", QOS_1, "x", "k", "a\nb")));
-        for (Consumer<MqttTestClient> send : malformed) {
+        for (var send : malformed) {
             MqttTestClient refused = stack.client(edge, "refused");
-            send.accept(refused);
+            assertThat(send.apply(refused)).failsWithin(Duration.ofSeconds(30));
             assertThat(refused.awaitDisconnect().getReasonCode()).isEqualTo(Mqtt5DisconnectReasonCode.MALFORMED_PACKET);
         }
     }
