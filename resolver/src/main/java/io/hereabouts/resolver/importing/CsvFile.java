@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
@@ -124,7 +125,7 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
             try {
                 return rows.hasNext() ? feature(rows.next()) : null;
             } catch (UncheckedIOException e) {
-                throw csv.explained(new IOException(e.getMessage(), e.getCause()), line);
+                throw csv.explained(Objects.requireNonNull(e.getCause()), line);
             }
         }
 

@@ -45,8 +45,12 @@ public final class FeatureReader implements Closeable {
     }
 
     private Feature toFeature(RawFeature raw) {
-        String id = rules.ids().apply(++count, raw.id(), raw.properties());
+        count++;
         RawFeature.Problem problem = raw.problem();
+        // what cannot be read may be several features, so it has no number either
+        boolean unreadable =
+                problem != null && raw.id() == null && raw.properties().isEmpty();
+        String id = unreadable ? null : rules.ids().apply(count, raw.id(), raw.properties());
         if (problem != null && problem.kind() == RawFeature.Kind.LEFT_OUT) {
             return new Feature.Skipped(raw.position(), id, problem.reason());
         }

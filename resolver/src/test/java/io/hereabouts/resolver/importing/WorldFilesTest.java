@@ -216,6 +216,26 @@ final class WorldFilesTest {
                         "line 8 null a quoted value spans lines 8 to 9; close its quote, or allow that with --multiline");
     }
 
+    @Test
+    void shouldNotNumberARowThatMayHideOthers() throws Exception {
+        Path file = Files.writeString(directory.resolve("k.csv"), "name,lon,lat\n\"a,1,2\nb\",3,4\nc,x,6\n");
+        ImportRules numbered = new ImportRules(
+                new IdRule(null, "p/", true), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
+
+        assertThat(bad(read(new CsvFile(file, CsvLayout.of("lon", "lat"), numbered))))
+                .satisfiesExactly(
+                        spanning -> assertThat(spanning).startsWith("line 2 null "),
+                        wrong -> assertThat(wrong).startsWith("line 4 p/2 "));
+    }
+
+    @Test
+    void shouldNameTheLineOfAQuoteThatIsNeverClosed() {
+        assertThatThrownBy(() -> csv("id,lon,lat\na,1,2\n\"b,3,4\nc,5,6\n"))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("k.csv, near line 3: ")
+                .hasMessageNotContaining("Exception");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
