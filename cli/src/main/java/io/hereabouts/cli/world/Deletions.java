@@ -1,5 +1,6 @@
 package io.hereabouts.cli.world;
 
+import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.model.entity.EntityId;
 import java.util.Set;
@@ -22,7 +23,7 @@ final class Deletions {
     /** Asks at the terminal; false without one. */
     static boolean isConfirmed(Set<EntityId> ids) {
         return Terminal.find()
-                .map(terminal -> terminal.confirms("delete these " + ids.size() + " entities?"))
+                .map(terminal -> terminal.confirms("delete " + Plural.entities(ids.size()) + "?"))
                 .orElse(false);
     }
 }

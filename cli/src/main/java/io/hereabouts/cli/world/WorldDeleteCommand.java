@@ -3,6 +3,7 @@ package io.hereabouts.cli.world;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
+import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.launcher.Wiring;
@@ -125,7 +126,7 @@ final class WorldDeleteCommand implements Callable<Integer> {
         }
         PrintWriter err = spec.commandLine().getErr();
         counts.forEach((name, count) -> err.printf("%9d  %s%n", count, name));
-        err.println(ids.size() + " entities" + Deletions.firstOf(ids));
+        err.println(Plural.entities(ids.size()) + Deletions.firstOf(ids));
         return ids;
     }
 }

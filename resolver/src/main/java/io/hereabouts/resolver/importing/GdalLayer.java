@@ -27,9 +27,7 @@ record GdalLayer(String name, long features, @Nullable String primaryKey, boolea
         List<GdalLayer> all = all(file);
         List<GdalLayer> filled =
                 all.stream().filter(layer -> layer.features != 0).toList();
-        String choice = filled.stream()
-                .map(layer -> layer.name + (layer.features < 0 ? "" : " (" + layer.features + " features)"))
-                .collect(Collectors.joining(", "));
+        String choice = filled.stream().map(GdalLayer::describe).collect(Collectors.joining(", "));
         if (name != null) {
             return all.stream()
                     .filter(layer -> layer.name.equals(name))
@@ -45,6 +43,10 @@ record GdalLayer(String name, long features, @Nullable String primaryKey, boolea
                     file + " has several layers; choose one with --layer, or 'layer' in a manifest: " + choice);
         }
         return filled.get(0);
+    }
+
+    private String describe() {
+        return features < 0 ? name : name + " (" + features + (features == 1 ? " feature)" : " features)");
     }
 
     /** Reads the text form, because {@code ogrinfo -json} needs GDAL 3.7. */

@@ -104,7 +104,7 @@ final class GdalFileTest {
         assertThatIOException()
                 .isThrownBy(() -> read(file, IdRule.ofFeature()))
                 .withMessageEndingWith("a.gpkg has several layers; choose one with --layer, or 'layer' in a manifest: "
-                        + "all (2 features), one (1 features)");
+                        + "all (2 features), one (1 feature)");
         WorldFile one =
                 WorldManifest.parse(manifest.formatted("one"), directory).get(0);
         assertThat(ReadFile.of(one).ids()).hasSize(1);
