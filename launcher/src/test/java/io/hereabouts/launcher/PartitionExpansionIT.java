@@ -287,7 +287,7 @@ class PartitionExpansionIT {
             return client;
         }
 
-        /** The SUBACK of a plain subscription does not wait for the router. */
+        /** On a busy machine, a plain subscription may be granted before it is active. */
         private void awaitPlain(MqttTestClient publisher) {
             AtomicInteger probes = new AtomicInteger();
             await().atMost(TIMEOUT).until(() -> {

@@ -75,7 +75,7 @@ public final class EventTimes {
      * @param format one of the constants, or a pattern of {@link DateTimeFormatter}
      * @param shiftGaps whether local times that daylight saving leaves out are shifted, else refused
      * @param overlap what local times are that come twice
-     * @throws IllegalArgumentException if the pattern is none, does not give a date, or has a time of day that it cannot read
+     * @throws IllegalArgumentException if the pattern is invalid, gives no date, or has an incomplete time of day
      */
     static EventTimes of(List<String> columns, String format, ZoneId zone, boolean shiftGaps, Overlap overlap) {
         if (!needsZone(format) || format.equals(ISO)) {

@@ -58,7 +58,6 @@ final class ResolverLoop implements PerGeneration.Part {
     private static final long COMMIT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ResolverConfig config;
-
     private final Optional<EntitiesFeed> feed;
     private final MeterRegistry meters;
     private final int interestPartitions;
@@ -110,7 +109,6 @@ final class ResolverLoop implements PerGeneration.Part {
             FilterMetrics metrics,
             int interestPartitions) {
         this.config = config;
-
         this.feed = feed;
         this.meters = meters;
         this.interestPartitions = interestPartitions;

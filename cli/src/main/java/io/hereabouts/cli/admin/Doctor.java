@@ -154,7 +154,7 @@ final class Doctor {
         }
     }
 
-    /** The SUBACK of a plain subscription does not wait for the router, so the first attempts may be in vain. */
+    /** A plain subscription is granted after 2 s even if it is not active, so the first attempts may fail. */
     private String router() throws Exception {
         String topic = DoctorClient.topic();
         String about = entity.map(found -> found.id().value()).orElse("doctor/" + UUID.randomUUID());

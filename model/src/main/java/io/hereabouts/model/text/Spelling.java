@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds what a misspelt word was meant to be. Stateless. */
+/** Finds what a misspelled word was meant to be. Stateless. */
 public final class Spelling {
 
     private Spelling() {}
@@ -13,7 +13,8 @@ public final class Spelling {
     /**
      * The candidate with the least Levenshtein distance from the word, ignoring case; the first of several.
      *
-     * @param maxEdits empty if every candidate takes more insertions, deletions and substitutions
+     * @param maxEdits the most insertions, deletions and substitutions that a candidate may take
+     * @return empty if every candidate takes more
      */
     public static Optional<String> nearest(String word, Collection<String> candidates, int maxEdits) {
         return candidates.stream()

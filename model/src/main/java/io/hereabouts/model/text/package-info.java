@@ -1,4 +1,4 @@
-/** Text as files and options have it: templates with variables, and decimal numbers. */
+/** Text as files and options have it: templates with variables, decimal numbers, and misspelled words. */
 @NullMarked
 package io.hereabouts.model.text;
 

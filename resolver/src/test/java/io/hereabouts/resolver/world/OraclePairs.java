@@ -83,8 +83,8 @@ final class OraclePairs {
     }
 
     /**
-     * RelateNG can miss ends of lines that are boundary of the one and outside of the other, and a point of a collection
-     * outside of the other makes it wrong about the collection's exterior.
+     * RelateNG can miss ends of lines that are boundary of the one and outside of the other, and a point of a
+     * collection outside of the other makes it wrong about the collection's exterior.
      */
     private static IntersectionMatrix newer(Geometry a, Geometry b) {
         Geometry restOfA = withoutPointsOutside(a, b);

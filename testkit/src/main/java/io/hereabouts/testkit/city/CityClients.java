@@ -41,9 +41,9 @@ public record CityClients(SeededCity city, int count, IntUnaryOperator qos, Weig
     }
 
     /**
-     * What they subscribe to, with the descriptor, empty for a plain topic filter. Neighborhoods of one client overlap with
-     * its others and with those of the next. Plain topic filters come first: their SUBACK does not wait for the routers, so
-     * what is published right after it may miss them.
+     * What they subscribe to, with the descriptor, empty for a plain topic filter. Neighborhoods of one client overlap
+     * with its others and with those of the next. Plain topic filters come first: their SUBACK waits for the routers
+     * for only 2 s, so on a busy machine what is published right after it may miss them.
      */
     public Map<Subscribed, String> subscriptions(Function<String, NeighborhoodDescriptor> parser) {
         Map<Subscribed, String> subscriptions = new LinkedHashMap<>();
