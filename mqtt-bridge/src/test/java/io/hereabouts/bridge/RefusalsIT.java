@@ -109,7 +109,7 @@ class RefusalsIT {
                 }),
                 Arguments.of(
                         "id without neighborhood", "a", 0x83, "given without", new String[] {"neighborhood-id", "x"}),
-                Arguments.of("misspelt name", "a", 0x83, "neighbourhood, expected neighborhood", new String[] {
+                Arguments.of("misspelled name", "a", 0x83, "neighbourhood, expected neighborhood", new String[] {
                     "neighbourhood", good
                 }),
                 Arguments.of("second id", "a", 0x83, "found 2", new String[] {

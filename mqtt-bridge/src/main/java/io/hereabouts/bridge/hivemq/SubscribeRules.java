@@ -75,7 +75,7 @@ final class SubscribeRules {
             return decisions;
         }
         ConstraintParser.Result constraint = UserPropertySpelling.check(packet.getUserProperties())
-                .<ConstraintParser.Result>map(text -> new ConstraintParser.Invalid("misspelt_property", text))
+                .<ConstraintParser.Result>map(text -> new ConstraintParser.Invalid("misspelled_property", text))
                 .orElseGet(() -> constraints.parse(packet.getUserProperties()::getAllForName));
         for (com.hivemq.extension.sdk.api.packets.subscribe.Subscription f : filters) {
             Subscription.Options options = new Subscription.Options(

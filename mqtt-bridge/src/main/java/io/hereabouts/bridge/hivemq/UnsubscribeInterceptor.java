@@ -75,15 +75,15 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
         public void onInboundUnsubscribe(UnsubscribeInboundInput input, UnsubscribeInboundOutput output) {
             UnsubscribePacket packet = input.getUnsubscribePacket();
             List<String> filters = packet.getTopicFilters();
-            Optional<String> misspelt = UserPropertySpelling.check(packet.getUserProperties());
-            if (misspelt.isPresent()) {
+            Optional<String> misspelled = UserPropertySpelling.check(packet.getUserProperties());
+            if (misspelled.isPresent()) {
                 output.getUnsubscribePacket()
                         .setTopicFilters(IntStream.range(0, filters.size())
                                 .mapToObj(HiddenTopics::placeholder)
                                 .toList());
                 answers.put(
                         packet.getPacketIdentifier(),
-                        CompletableFuture.completedFuture(new Answer(codes(filters, List.of(), Set.of()), misspelt)));
+                        CompletableFuture.completedFuture(new Answer(codes(filters, List.of(), Set.of()), misspelled)));
                 return;
             }
             List<String> ids = packet.getUserProperties().getAllForName(UserPropertyNames.DEFAULT.neighborhoodId());

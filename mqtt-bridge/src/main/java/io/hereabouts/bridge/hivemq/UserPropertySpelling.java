@@ -19,7 +19,7 @@ final class UserPropertySpelling {
 
     private UserPropertySpelling() {}
 
-    /** A reason string about the first misspelt name; empty if there is none. */
+    /** A reason string about the first misspelled name; empty if there is none. */
     static Optional<String> check(UserProperties properties) {
         return properties.asList().stream()
                 .map(UserProperty::getName)

@@ -68,7 +68,7 @@ public final class EdgeMetrics {
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"
                         + " descriptor hidden_topic malformed_topic_filter not_authorized long_topic_filter"
-                        + " deep_topic_filter many_status_filters not_active resolver misspelt_property");
+                        + " deep_topic_filter many_status_filters not_active resolver misspelled_property");
         register("ignored", "reason", "undecodable bug failed_batch fenced_owner no_subscription");
         register("leases.lost", "reason", "superseded expired");
         register("security.reloads", "outcome", "applied refused");

@@ -33,7 +33,7 @@ final class PatternMatch {
     static boolean of(Geometry a, RelateNG prepared, Geometry b, String pattern) {
         boolean endsOfA = pattern.charAt(BOUNDARY_EXTERIOR) != '*' && lines(a) > 1;
         boolean endsOfB = pattern.charAt(EXTERIOR_BOUNDARY) != '*' && lines(b) > 1;
-        return endsOfA || endsOfB ? matrix(a, prepared, b).matches(pattern) : prepared.evaluate(b, pattern);
+        return (endsOfA || endsOfB) ? matrix(a, prepared, b).matches(pattern) : prepared.evaluate(b, pattern);
     }
 
     /** The whole matrix; parameters as for {@link #of}. */

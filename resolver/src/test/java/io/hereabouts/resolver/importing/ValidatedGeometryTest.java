@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.importing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatObject;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.model.entity.GeometryRules;
@@ -84,7 +85,7 @@ final class ValidatedGeometryTest {
         assertThat(admitted.getGeometryType()).isEqualTo(geometry(cut).getGeometryType());
         assertThat(GeometryRules.problem(admitted)).isEmpty();
         assertThat(ValidatedGeometry.of(geometry(uncut), true)).isEqualTo(new ValidatedGeometry(admitted, null));
-        assertThat(ValidatedGeometry.of(admitted, false).geometry()).isEqualTo(admitted);
+        assertThatObject(ValidatedGeometry.of(admitted, false).geometry()).isEqualTo(admitted);
     }
 
     @Test
@@ -154,7 +155,8 @@ final class ValidatedGeometryTest {
                 .as("%s", admitted.geometry())
                 .isTrue();
         assertThat(admitted.repaired()).contains(" at ");
-        assertThat(ValidatedGeometry.of(admitted.geometry(), false).geometry()).isEqualTo(admitted.geometry());
+        assertThatObject(ValidatedGeometry.of(admitted.geometry(), false).geometry())
+                .isEqualTo(admitted.geometry());
     }
 
     @ParameterizedTest

@@ -76,7 +76,7 @@ class KeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"*|$share/g/a|e", "|$share//a|e", "|$share/g|e", "|a|e"})
+    @ValueSource(strings = {"*|a|e", "|$share//a|e", "|$share/g|e", "|a|e"})
     void shouldRefuseGroupsThatAreNone(String text) {
         byte[] key = (text.startsWith("*") ? text : SOME + text).getBytes(StandardCharsets.UTF_8);
         byte[] header = new byte[key.length + 1];

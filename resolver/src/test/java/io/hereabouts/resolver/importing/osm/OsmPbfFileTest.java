@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.importing.osm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatObject;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
@@ -183,9 +184,10 @@ final class OsmPbfFileTest {
         }
         ReadFile read = read();
         assertThat(read.problems()).isEmpty();
-        assertThat(read.entity("relation/100").geometry())
+        assertThatObject(read.entity("relation/100").geometry())
                 .isEqualTo(geometry(wkt).norm());
-        assertThat(read.entity("way/1").geometry()).isEqualTo(geometry(wkt).norm());
+        assertThatObject(read.entity("way/1").geometry())
+                .isEqualTo(geometry(wkt).norm());
     }
 
     @ParameterizedTest
