@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 record GdalLayer(String name, long features, @Nullable String primaryKey, boolean hasReferenceSystem) {
 
+    /** A GeoPackage must name a system, so it has placeholders, such as "Undefined geographic SRS". */
+    private static final Pattern NO_REFERENCE_SYSTEM = Pattern.compile("\\(unknown\\)|\\w+\\[\"Undefined ");
+
     /**
      * The layer of this name, or without a name the only one that has features.
      *
@@ -64,11 +67,12 @@ record GdalLayer(String name, long features, @Nullable String primaryKey, boolea
 
     private static GdalLayer parse(String text) {
         String count = value(text, "Feature Count: ");
+        String system = value(text, "Layer SRS WKT:\\R");
         return new GdalLayer(
                 String.valueOf(value(text, "Layer name: ")),
                 count == null ? -1 : Long.parseLong(count),
                 value(text, "FID Column = "),
-                !"(unknown)".equals(value(text, "Layer SRS WKT:\\R")));
+                system == null || !NO_REFERENCE_SYSTEM.matcher(system).lookingAt());
     }
 
     /** The rest of the first line that begins with the label, a regular expression. */

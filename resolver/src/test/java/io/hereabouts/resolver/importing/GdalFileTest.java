@@ -148,6 +148,15 @@ final class GdalFileTest {
     }
 
     @Test
+    void shouldNotTakeAnUndefinedReferenceSystemForWgs84() throws Exception {
+        Path file = written("a.gpkg", "-a_srs None");
+
+        assertThatIOException()
+                .isThrownBy(() -> read(file, IdRule.ofProperty("name")))
+                .withMessageContaining("has no coordinate reference system");
+    }
+
+    @Test
     void shouldNotGuessAnEncoding() throws Exception {
         Path file = written("a.shp", "-lco ENCODING=ISO-8859-1");
         Files.delete(directory.resolve("a.cpg"));
