@@ -3,6 +3,7 @@ package io.hereabouts.resolver.importing;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.JsonProperties;
+import java.util.List;
 import java.util.Map;
 
 /** A GeoJSON Feature (RFC 7946 §3.2). No state. */
@@ -19,6 +20,12 @@ final class GeoJsonFeature {
         }
         if (!node.has("geometry")) {
             return RawFeature.bad(position, id, properties, "no geometry");
+        }
+        // PostGIS's ST_AsGeoJSON writes it into the geometry
+        for (JsonNode crs : List.of(node.path("crs"), node.at("/geometry/crs"))) {
+            if (crs.isObject() && !GeoJsonStream.isLonLat(crs)) {
+                return RawFeature.bad(position, id, properties, GeoJsonStream.whyNotLonLat(crs));
+            }
         }
         try {
             return RawFeature.of(position, id, properties, GeometryCodec.readGeoJson(node.get("geometry")));

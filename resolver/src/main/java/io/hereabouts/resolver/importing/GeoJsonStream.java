@@ -46,6 +46,11 @@ final class GeoJsonStream implements RawFeature.Source {
         return crs.isNull() || name.endsWith("CRS84") || name.endsWith("4326");
     }
 
+    /** For messages. */
+    static String whyNotLonLat(JsonNode crs) {
+        return "reference system '" + crs.path("properties").path("name").asText() + "' is not lon/lat WGS 84";
+    }
+
     /** Moves into the list of features. */
     private void enter() throws IOException {
         if (token() != JsonToken.START_OBJECT) {
@@ -76,9 +81,8 @@ final class GeoJsonStream implements RawFeature.Source {
     }
 
     private void checkReferenceSystem(JsonNode crs) throws IOException {
-        String name = crs.path("properties").path("name").asText();
         if (!isLonLat(crs)) {
-            throw malformed("reference system '" + name + "' is not lon/lat WGS 84");
+            throw malformed(whyNotLonLat(crs));
         }
     }
 
