@@ -24,6 +24,7 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.cumulative.CumulativeCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -129,7 +130,12 @@ class ThreadFailuresIT {
         SimpleMeterRegistry full = new SimpleMeterRegistry() {
             @Override
             protected Counter newCounter(Meter.Id id) {
-                throw new OutOfMemoryError("no room for " + id);
+                return new CumulativeCounter(id) {
+                    @Override
+                    public void increment(double amount) {
+                        throw new OutOfMemoryError("no room for " + id);
+                    }
+                };
             }
         };
         try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
