@@ -2,9 +2,12 @@ package io.hereabouts.launcher;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -19,6 +22,13 @@ public final class CompactedView {
         Map<String, Integer> view = new TreeMap<>();
         TopicReader.readAll(kafka, topic, record -> apply(record, view));
         return view;
+    }
+
+    /** The keys in {@code sessions} whose {@linkplain SessionKey#part part} begins so. */
+    public static List<String> sessions(KafkaConnection kafka, TopicCatalogue topics, String part) {
+        return of(kafka, topics.sessions()).keySet().stream()
+                .filter(key -> key.contains("\0" + part))
+                .toList();
     }
 
     private static void apply(ConsumerRecord<byte[], byte[]> record, Map<String, Integer> view) {

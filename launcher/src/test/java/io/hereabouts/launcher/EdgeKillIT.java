@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.resolver.world.ChangeSet;
@@ -13,6 +16,7 @@ import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.router.Router;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
@@ -59,6 +63,7 @@ class EdgeKillIT {
     Path directory;
 
     private final Started started = new Started();
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final TestKafka broker = started.add(TestKafka.shared());
     private final KafkaConnection kafka = new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
     private final TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 3, (short) 1, Duration.ofDays(1));
@@ -68,7 +73,7 @@ class EdgeKillIT {
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         }
-        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+
         Router router =
                 started.add(Router.launch(RouterConfig.builder(kafka, topics).build(), meters));
         router.awaitRunning(SOON);
@@ -96,7 +101,7 @@ class EdgeKillIT {
         MqttTestClient clean = MqttTestClient.connected(port, "clean");
         assertThat(clean.subscribeAsync("t", 1).join()).isEqualTo(Ack.granted(1));
         MqttTestClient publisher =
-                started.add(MqttTestClient.connected(edge("other", 0).port("mqtt"), "publisher"));
+                started.add(MqttTestClient.connected(inProcess("other").port(), "publisher"));
 
         int sent = 0;
         for (int kill = 0; kill < KILLS; kill++) {
@@ -116,11 +121,11 @@ class EdgeKillIT {
                     .allSatisfy(ack -> assertThat(ack.get(60, TimeUnit.SECONDS)).isEqualTo(Ack.SUCCESS));
             victim.awaitReady();
         }
-        await().atMost(SOON).untilAsserted(() -> assertThat(
-                        CompactedView.of(kafka, topics.subscriptions()).keySet())
-                .as("sessions without Session Expiry end with their edge")
-                .noneMatch(key -> key.contains("clean"))
-                .anyMatch(key -> key.contains("offline")));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(CompactedView.sessions(kafka, topics, SessionKey.SUBSCRIPTION_PREFIX))
+                        .as("sessions without Session Expiry end with their edge")
+                        .noneMatch(key -> key.contains("clean"))
+                        .anyMatch(key -> key.contains("offline")));
         int all = sent;
         await().atMost(SOON).until(() -> live.numbers().size() == all);
         offline.connect();
@@ -136,7 +141,45 @@ class EdgeKillIT {
                     + " duplicates after " + KILLS + " kills");
             assertThat(duplicates).isLessThanOrEqualTo(KILLS * DUPLICATES_PER_KILL);
             session.assertDuplicatesKeepTheirPublicationId();
+            assertThat(session.client.received().stream()
+                            .filter(publish -> publish.getQos() == MqttQos.EXACTLY_ONCE)
+                            .map(session::number))
+                    .as("QoS 2")
+                    .doesNotHaveDuplicates();
         }
+    }
+
+    @Test
+    void shouldResumeASessionOnAnotherEdgeAndDeliverNothingAgainWhenTheKilledOneReturns() throws Exception {
+        ChildProcess victim = edge("victim", 0);
+        int otherPort = inProcess("other").port();
+        new Session(victim.port("mqtt"), "car").client.disconnect();
+        MqttTestClient publisher = started.add(MqttTestClient.connected(otherPort, "publisher"));
+        List<String> sent = IntStream.range(0, 200).mapToObj(String::valueOf).toList();
+        sent.forEach(payload -> publisher.publish("t", MqttQos.AT_LEAST_ONCE, payload, "entity", neighbor()));
+        victim.kill();
+
+        MqttTestClient moved = MqttTestClient.create(otherPort, "car");
+        assertThat(moved.resumeSession(3_600)).isTrue();
+        await().atMost(SOON).untilAsserted(() -> assertThat(moved.payloads()).isEqualTo(sent));
+        await().atMost(SOON)
+                .until(() ->
+                        meters.counter("hereabouts.edge.delivered", "qos", "1").count() == sent.size());
+        moved.disconnect();
+
+        MqttTestClient back =
+                started.add(MqttTestClient.create(inProcess("victim").port(), "car"));
+        assertThat(back.resumeSession(0)).as("also without its disk").isTrue();
+        publisher.publish("t", MqttQos.AT_LEAST_ONCE, "new", "entity", neighbor());
+        await().atMost(SOON).untilAsserted(() -> assertThat(back.payloads()).containsExactly("new"));
+    }
+
+    private Edge inProcess(String id) {
+        return started.add(Edge.launch(
+                EdgeConfig.builder(EdgeId.of(id), kafka, topics)
+                        .listen("127.0.0.1", 0)
+                        .build(),
+                meters));
     }
 
     private static String neighbor() {

@@ -9,9 +9,11 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.avro.EdgeLease;
-import io.hereabouts.schemas.avro.Subscription;
+import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
@@ -53,14 +55,21 @@ class ExplanationIT {
 
     /** When Kafka took the lease. */
     private long subscribeAndRenew(KafkaConnection kafka) throws Exception {
-        Subscription plain = new Subscription(
-                EDGE.value(), "car", "a/#", "", NeighborhoodId.EVERYWHERE.value(), "", 1, false, false, 0, null);
+        StoredSubscription plain =
+                new StoredSubscription("a/#", "", NeighborhoodId.EVERYWHERE.value(), "", 1, false, false, 0, null);
         EdgeLease lease = new EdgeLease("host", topics.deliveries(EDGE), 1, WRONG_CLOCK, 1, "run");
         try (TopicAdmin admin = new TopicAdmin(kafka, topics);
                 KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {
             admin.create(topics.fixed());
             producer.send(new ProducerRecord<>(
-                            topics.subscriptions(), Keys.subscription(EDGE, "car", "a/#", ""), Framing.encode(plain)))
+                            topics.sessions(),
+                            new SessionKey("car", "1", SessionKey.CLAIM).bytes(),
+                            Framing.encode(new SessionClaim(EDGE.value(), null, true, null))))
+                    .get();
+            producer.send(new ProducerRecord<>(
+                            topics.sessions(),
+                            new SessionKey("car", "1", SessionKey.SUBSCRIPTION_PREFIX + "a/#").bytes(),
+                            Framing.encode(plain)))
                     .get();
             return producer.send(new ProducerRecord<>(topics.edges(), Keys.lease(EDGE), Framing.encode(lease)))
                     .get()

@@ -13,6 +13,7 @@ import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.router.Router;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
@@ -98,7 +99,8 @@ class LostEdgeIT {
         await().atMost(SOON).until(() -> edges("removed") == 2);
         assertThat(keys(topics.interests())).singleElement(STRING).endsWith("|stays");
         assertThat(keys(topics.filters())).noneMatch(key -> key.endsWith("|gone") || key.endsWith("|paused"));
-        assertThat(keys(topics.subscriptions())).singleElement(STRING).startsWith("stays\0");
+        assertThat(CompactedView.sessions(kafka, topics, SessionKey.SUBSCRIPTION_PREFIX))
+                .hasSize(1);
         assertThat(keys(topics.edges())).containsExactly("stays");
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             assertThat(admin.partitionsOf(topics.deliveries(EdgeId.of("gone")))).isEmpty();

@@ -3,6 +3,8 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
@@ -16,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -113,7 +114,7 @@ class RefusalIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("descriptors")
     void shouldRefuseADescriptor(String name, String descriptor, String reason) {
-        Map<String, Map<String, Integer>> before = dump();
+        List<Object> before = dump();
 
         Ack ack = client.subscribeAsync("refused/#", 1, descriptor, "refused").join();
 
@@ -126,7 +127,7 @@ class RefusalIT {
 
     @Test
     void shouldRefuseASecondEntityAndAnUnknownOne() {
-        Map<String, Map<String, Integer>> before = dump();
+        List<Object> before = dump();
 
         Ack second = client.publishAsync("a", 1, "x", "zone/1", "zone/2").join();
         Ack unknown = client.publishAsync("a", 1, "x", "zone/none").join();
@@ -152,10 +153,12 @@ class RefusalIT {
         }
     }
 
-    private Map<String, Map<String, Integer>> dump() {
+    private List<Object> dump() {
+        KafkaConnection kafka = stack.wiring().kafka();
         TopicCatalogue topics = stack.wiring().topics();
-        return List.of(topics.interests(), topics.filters(), topics.subscriptions()).stream()
-                .collect(Collectors.toMap(
-                        topic -> topic, topic -> CompactedView.of(stack.wiring().kafka(), topic)));
+        return List.of(
+                CompactedView.of(kafka, topics.interests()),
+                CompactedView.of(kafka, topics.filters()),
+                CompactedView.sessions(kafka, topics, SessionKey.SUBSCRIPTION_PREFIX));
     }
 }

@@ -8,6 +8,7 @@ import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
@@ -250,8 +251,8 @@ class SharedSubscriptionIT {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(witness.numbers("own")).contains(3));
         assertThat(member.numbers("shared")).containsExactly(2);
-        await().atMost(SOON).untilAsserted(() -> assertThat(CompactedView.of(stack.kafka, stack.topics.subscriptions())
-                        .keySet())
+        await().atMost(SOON).untilAsserted(() -> assertThat(
+                        CompactedView.sessions(stack.kafka, stack.topics, SessionKey.SUBSCRIPTION_PREFIX))
                 .noneMatch(key -> key.contains("rules-member")));
     }
 

@@ -12,6 +12,7 @@ import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.router.Router;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.SessionRegistry;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.Started;
@@ -34,7 +35,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,8 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An edge with a member of a shared subscription is killed: other edges get new publications, and its backlog waits for
- * it, or is counted as lost.
+ * An edge with a member of a shared subscription is killed: other edges get new publications, and its backlog is rerouted.
  */
 @Tag("chaos")
 class SharedSubscriptionKillIT {
@@ -124,20 +123,16 @@ class SharedSubscriptionKillIT {
         awaitCheckpointOfEast();
         publish(edges.publisher(), 8 * ROUND, edges.east()::kill);
         awaitAllGoTo(edges.atWest(), edges.publisher());
-        int before = GroupMember.missing("shared", sent, List.of(edges.atEast(), edges.atWest()))
-                .size();
-        assertThat(before).as("the backlog of east").isPositive();
 
         ChildProcess east = edge("east", edges.eastPort());
         east.awaitReady();
         List<GroupMember> both = List.of(edges.atEast(), edges.atWest());
         await().atMost(SOON).untilAsserted(() -> assertThat(GroupMember.missing("shared", sent, both))
                 .isEmpty());
-        System.out.println("SharedSubscriptionKillIT: " + sent + " publications, " + before + " waited for the edge, "
+        System.out.println("SharedSubscriptionKillIT: " + sent + " publications, "
                 + GroupMember.duplicates("shared", both).size() + " duplicates");
         assertThat(GroupMember.duplicates("shared", both)).hasSizeLessThanOrEqualTo(DUPLICATES_PER_KILL);
         assertDuplicatesKeepTheirPublicationId(both);
-        assertThat(edges.atWest().outOfOrder("shared")).isZero();
 
         shouldRerouteTheBacklogOfAMemberThatMovedToAnotherEdge(edges, east);
     }
@@ -149,15 +144,12 @@ class SharedSubscriptionKillIT {
             publish(edges.publisher(), ROUND, () -> {});
             return edges.atEast().numbers("shared").stream().anyMatch(number -> number >= returned);
         });
-        // at once: what HiveMQ has on disk for a session that goes elsewhere ends with it
+
         publish(edges.publisher(), 4 * ROUND, () -> {
             edges.atEast().disconnect();
             east.kill();
         });
         awaitAllGoTo(edges.atWest(), edges.publisher());
-        assertThat(GroupMember.missing("shared", sent, List.of(edges.atEast(), edges.atWest())))
-                .as("what waits for east")
-                .isNotEmpty();
 
         GroupMember moved = member(edges.westPort(), "at-east");
         edge("east", edges.eastPort()).awaitReady();
@@ -168,7 +160,7 @@ class SharedSubscriptionKillIT {
     }
 
     @Test
-    void shouldCountWhatIsLostWithAnEdgeThatDoesNotReturn() throws Exception {
+    void shouldRerouteTheBacklogOfAnEdgeThatDoesNotReturn() throws Exception {
         // longer than the silence of an edge
         Edges edges = begin(SILENCE.plusSeconds(8));
 
@@ -176,16 +168,9 @@ class SharedSubscriptionKillIT {
         awaitCheckpointOfEast();
         publish(edges.publisher(), 4 * ROUND, edges.east()::kill);
         awaitAllGoTo(edges.atWest(), edges.publisher());
-        await().atMost(SOON)
-                .until(() -> meters.counter("hereabouts.resolver.edges", "outcome", "removed")
-                                .count()
-                        == 1);
-        int missing = GroupMember.missing("shared", sent, List.of(edges.atEast(), edges.atWest()))
-                .size();
-        assertThat(missing).isPositive();
-        assertThat(meters.counter("hereabouts.resolver.deliveries.lost").count())
-                .as("and what it had taken in its last second")
-                .isBetween((double) missing, (double) missing + DUPLICATES_PER_KILL);
+        await().atMost(SOON).untilAsserted(() -> assertThat(
+                        GroupMember.missing("shared", sent, List.of(edges.atEast(), edges.atWest())))
+                .isEmpty());
     }
 
     /** Waits until east has committed all its deliveries: killed after that, it duplicates none of them. */
@@ -194,15 +179,14 @@ class SharedSubscriptionKillIT {
         TopicPartition deliveries = new TopicPartition(topics.deliveries(east), 0);
         try (Admin admin = Admin.create(kafka.base("test"))) {
             await().atMost(SOON).until(() -> {
-                OffsetAndMetadata committed = admin.listConsumerGroupOffsets(topics.deliveriesGroup(east))
-                        .partitionsToOffsetAndMetadata()
-                        .get()
-                        .get(deliveries);
+                var checkpoint = SessionRegistry.read(kafka, topics, client -> false)
+                        .checkpoints()
+                        .get(east.value());
                 long end = admin.listOffsets(Map.of(deliveries, OffsetSpec.latest()))
                         .partitionResult(deliveries)
                         .get()
                         .offset();
-                return committed != null && committed.offset() == end;
+                return checkpoint != null && checkpoint.value().getAcknowledged() == end;
             });
         }
     }

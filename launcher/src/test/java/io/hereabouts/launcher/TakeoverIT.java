@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
@@ -71,6 +72,12 @@ class TakeoverIT {
                 .toList();
     }
 
+    private List<String> claims(String client) {
+        return CompactedView.sessions(stack.kafka, stack.topics, SessionKey.CLAIM).stream()
+                .filter(key -> key.contains(client))
+                .toList();
+    }
+
     private void publish(String topic, String payload) {
         try (MqttTestClient publisher = MqttTestClient.connected(stack.west.port(), "publisher")) {
             assertThat(publisher
@@ -86,7 +93,7 @@ class TakeoverIT {
         List<String> ids = IntStream.range(0, 60).mapToObj(i -> "mover " + i).toList();
         List<RoamingClient> atEast =
                 ids.stream().map(id -> new RoamingClient(stack.east.port(), id)).toList();
-        await().atMost(SOON).until(() -> keys(stack.topics.sessions(), "mover").size() == ids.size());
+        await().atMost(SOON).until(() -> claims("mover").size() == ids.size());
         for (int i = 0; i < ids.size(); i++) {
             RoamingClient atWest = new RoamingClient(stack.west.port(), ids.get(i));
             atEast.get(i).assertTakenOverBy("west");
@@ -109,13 +116,9 @@ class TakeoverIT {
                 .untilAsserted(() -> assertThat(atEast.client.payloads()).containsExactly("at east"));
 
         RoamingClient atWest = new RoamingClient(stack.west.port(), "roamer");
-        assertThat(atWest.sessionPresent).isFalse();
-        atWest.subscribe("roam");
+        assertThat(atWest.sessionPresent).isTrue();
         atEast.assertTakenOverBy("west");
-        await().atMost(SOON).untilAsserted(() -> assertThat(keys(stack.topics.subscriptions(), "roamer"))
-                .singleElement()
-                .asString()
-                .contains("west\0"));
+
         await().atMost(SOON).untilAsserted(() -> assertThat(keys(stack.topics.interests(), "|roam|"))
                 .singleElement()
                 .asString()
@@ -125,37 +128,50 @@ class TakeoverIT {
                 .untilAsserted(() -> assertThat(atWest.client.payloads()).containsExactly("at west"));
 
         RoamingClient again = new RoamingClient(stack.east.port(), "roamer");
-        assertThat(again.sessionPresent).as("nothing of it is left at east").isFalse();
+        assertThat(again.sessionPresent).isTrue();
         atWest.assertTakenOverBy("east");
-        again.subscribe("roam");
+
         publish("roam", "at east again");
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(again.client.payloads()).containsExactly("at east again"));
         assertThat(atEast.client.payloads()).containsExactly("at east");
         assertThat(atWest.client.payloads()).containsExactly("at west");
-        assertThat(keys(stack.topics.sessions(), "roamer")).hasSize(1);
+        await().atMost(SOON).until(() -> claims("roamer").size() == 1);
 
         again.client.endSession();
         await().atMost(SOON).until(() -> keys(stack.topics.sessions(), "roamer").isEmpty());
-        await().atMost(SOON)
-                .until(() -> keys(stack.topics.subscriptions(), "roamer").isEmpty());
+
         assertThat(stack.count("hereabouts.edge.refused", "packet", "connection", "reason", "taken_over"))
                 .isGreaterThanOrEqualTo(2);
     }
 
     @Test
-    void shouldEndTheOfflineSessionOnAnotherEdge() {
+    void shouldMoveASharedSubscriptionWithWhatWaitsForIt() {
+        RoamingClient worker = new RoamingClient(stack.east.port(), "worker");
+        worker.subscribe("$share/g/work");
+        worker.client.disconnect();
+        publish("work", "waits");
+
+        RoamingClient moved = new RoamingClient(stack.west.port(), "worker");
+        publish("work", "follows");
+
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(moved.client.payloads()).containsExactlyInAnyOrder("waits", "follows"));
+        moved.client.endSession();
+    }
+
+    @Test
+    void shouldEndTheOfflineSessionOnAnotherEdgeAtACleanStart() {
         RoamingClient offline = new RoamingClient(stack.east.port(), "offline");
         offline.subscribe("sleep");
         offline.client.disconnect();
-        assertThat(keys(stack.topics.subscriptions(), "offline")).hasSize(1);
+        assertThat(keys(stack.topics.interests(), "|sleep|")).hasSize(1);
 
-        RoamingClient online = new RoamingClient(stack.west.port(), "offline");
+        MqttTestClient online = MqttTestClient.connected(stack.west.port(), "offline");
         await().atMost(SOON)
-                .until(() -> keys(stack.topics.subscriptions(), "offline").isEmpty()
-                        && keys(stack.topics.interests(), "|sleep|").isEmpty());
-        assertThat(online.client.isConnected()).isTrue();
-        online.client.endSession();
+                .until(() -> keys(stack.topics.interests(), "|sleep|").isEmpty());
+        assertThat(online.isConnected()).isTrue();
+        online.endSession();
         await().atMost(SOON)
                 .until(() -> keys(stack.topics.sessions(), "offline").isEmpty());
     }

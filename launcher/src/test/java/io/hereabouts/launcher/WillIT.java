@@ -11,6 +11,7 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5WillPublish;
 import io.hereabouts.bridge.Edge;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
@@ -127,7 +128,7 @@ class WillIT {
     }
 
     private List<String> storedWills(String client) {
-        return CompactedView.of(stack.kafka, stack.topics.wills()).keySet().stream()
+        return CompactedView.sessions(stack.kafka, stack.topics, SessionKey.WILL_PREFIX).stream()
                 .filter(key -> key.contains(client))
                 .toList();
     }
@@ -264,16 +265,15 @@ class WillIT {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 3600})
-    void shouldPublishTheWillOfAConnectionThatAnotherEdgeTakesOver(long delaySeconds) {
+    void shouldPublishOnlyAnUndelayedWillWhenAnotherEdgeResumesTheSession(long delaySeconds) {
         String id = "mover-" + delaySeconds;
         connect(stack.east.port(), id, will("left east", delaySeconds), true, FOREVER);
 
         MqttTestClient moved = connect(stack.west.port(), id, will("left west", 0), false, 0);
 
-        await().atMost(SOON).until(() -> received().contains("left east"));
         moved.disconnect();
         assertNoWillStored();
-        assertReceivedOnly("left east");
+        assertReceivedOnly(delaySeconds == 0 ? new String[] {"left east"} : new String[0]);
     }
 
     /** What a client library does that is none of the project's. */
@@ -303,8 +303,9 @@ class WillIT {
                 .inheritIO()
                 .start();
         await().atMost(SOON).until(() -> storedWills("mosquitto").size() == 1);
-        await().atMost(SOON).until(() -> CompactedView.of(stack.kafka, stack.topics.subscriptions()).keySet().stream()
-                .anyMatch(key -> key.contains("mosquitto")));
+        await().atMost(SOON)
+                .until(() -> CompactedView.sessions(stack.kafka, stack.topics, SessionKey.SUBSCRIPTION_PREFIX).stream()
+                        .anyMatch(key -> key.contains("mosquitto")));
         mosquitto.destroyForcibly().waitFor();
         await().atMost(SOON).untilAsserted(() -> assertThat(received()).containsExactly("killed"));
         assertNoWillStored();
@@ -362,11 +363,16 @@ class WillIT {
     void shouldPublishTheWillsOfAnEdgeThatStops() {
         Edge stops = stack.edge("stops", stack.kafka);
         connect(stops.port(), "connected", will("connected", 0), true, 0);
-        connect(stops.port(), "patient", will("patient", 3600), true, FOREVER);
+        connect(stops.port(), "patient", will("patient", 2), true, FOREVER);
+        connect(stops.port(), "moves on", will("moves on", 3600), true, FOREVER);
+
         stops.close();
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(received()).containsExactlyInAnyOrder("connected", "patient"));
+
+        assertThat(ofTest.add(MqttTestClient.create(stack.east.port(), "moves on"))
+                        .resumeSession(0))
+                .isTrue();
         assertNoWillStored();
+        assertReceivedOnly("connected", "patient");
     }
 
     @Test
@@ -379,7 +385,7 @@ class WillIT {
         int gonePort = gone.port("mqtt");
         connect(gonePort, "of-gone", will("gone", 0), true, 0);
         connect(gonePort, "retains-there", retained("gone, retained", MqttQos.AT_LEAST_ONCE), true, 0);
-        connect(returns.port("mqtt"), "of-returns", will("while away", 3600), true, FOREVER);
+        connect(returns.port("mqtt"), "of-returns", will("while away", 1), true, FOREVER);
         returns.kill();
         ChildProcess again = stack.process("returns");
         gone.kill();

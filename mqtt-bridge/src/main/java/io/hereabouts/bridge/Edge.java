@@ -2,9 +2,10 @@ package io.hereabouts.bridge;
 
 import io.hereabouts.bridge.cluster.ClusterMember;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.delivery.BackpressureBudget;
-import io.hereabouts.bridge.delivery.Deliveries;
+import io.hereabouts.bridge.delivery.DeliveryConsumer;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.KafkaDeliveryLog;
+import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.bridge.diagnostics.ClientReport;
 import io.hereabouts.bridge.diagnostics.ClientReports;
@@ -14,7 +15,6 @@ import io.hereabouts.bridge.hivemq.Interceptors;
 import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
 import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
-import io.hereabouts.bridge.plain.BridgedMessages;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.retained.RetainedPublications;
@@ -22,13 +22,13 @@ import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.bridge.session.SessionEvents;
+import io.hereabouts.bridge.session.SessionFeatures;
+import io.hereabouts.bridge.session.SessionTopic;
 import io.hereabouts.bridge.session.Sessions;
-import io.hereabouts.bridge.session.StoredClaims;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
-import io.hereabouts.bridge.will.WillMessages;
+import io.hereabouts.bridge.will.WillWriter;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
@@ -63,45 +63,37 @@ public final class Edge implements AutoCloseable, HealthCheck {
         Generations initial = ClusterMember.checkTopics(config);
         EdgeProducers producers = EdgeProducers.open(runtime, initial);
         ClusterMember member = ClusterMember.join(runtime, producers, initial);
-        StoredClaims claims = Sessions.recover(runtime, initial);
-        var recovered = SubscriptionStore.recover(
-                config, producers.control(), client -> config.persistsSessions() && !claims.isElsewhere(client));
-        member.leaveOnClose();
+
+        var sessionTopic = new SessionTopic(runtime);
 
         var broker = new HiveMqBroker(runtime);
         var table = new SessionTable();
-
-        var budget = new BackpressureBudget(config.queues().backpressureBytes());
         var writer = new PublicationWriter(
                 producers,
                 config.topics().at(initial.published()),
                 config.publish().qos0Bytes());
-        var store = new SubscriptionStore(runtime, producers, initial, recovered);
+        var store = new SubscriptionStore(runtime, producers, initial, table);
         var subscriptions = store.subscriptions();
         var generations = member.followGenerations(initial, writer, subscriptions);
         var statuses = new StatusTopics(runtime, subscriptions, broker::sendStatus);
-        var shared = new SharedSubscriptions(runtime, table, store, writer, budget);
-        var deliveries = new Deliveries(runtime, broker, budget, shared);
-        var retained =
-                new RetainedPublications(runtime, producers, writer, generations, subscriptions, deliveries.queues());
-        var bridged = BridgedMessages.start(runtime, producers, writer, broker);
+        var logs = new KafkaDeliveryLog(runtime, generations);
+        var shared = SharedSubscriptions.start(runtime, sessionTopic.peers(), table, store, writer, logs);
+        var outboxes = new Outboxes(config, runtime.metrics(), runtime.clock(), logs, shared);
+        var retained = new RetainedPublications(runtime, producers, writer, generations, subscriptions, outboxes);
         var security = new Security(runtime, subscriptions, generations);
-        var publishing =
-                new Publishing(runtime, producers.kafkaDown(), writer, retained.sink(), bridged, security::isKnown);
-        var wills = new WillMessages(runtime, producers, publishing);
-
-        // Subscriptions end before deliveries, so that what a member of a group leaves goes to another member.
-        var sessionEvents = new SessionEvents(table, List.of(wills, store, deliveries, statuses));
-        var subscribing =
-                new SubscriptionService(runtime, producers.kafkaDown(), subscriptions, List.of(statuses, retained));
+        var publishing = new Publishing(runtime, producers.kafkaDown(), writer, retained.sink(), security::isKnown);
+        var consumer = new DeliveryConsumer(runtime, sessionTopic.checkpoint());
         var dispatcher = new DeliveryDispatcher(
-                runtime, table, subscriptions, statuses, deliveries.queues(), List.of(retained, shared));
+                table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
+        var features = new SessionFeatures(
+                table, subscriptions, dispatcher, shared, new WillWriter(runtime, publishing), List.of(statuses));
+        var sessions = new Sessions(runtime, sessionTopic, features, broker, producers.kafkaDown());
+        var subscribing = new SubscriptionService(
+                runtime, producers.kafkaDown(), subscriptions, sessions.storage(), List.of(statuses, retained));
 
-        var sessions = new Sessions(runtime, producers, broker, security.audit(), claims, sessionEvents);
-        claims.elsewhere().forEach(publishing.pubrecs()::forget);
-        sessions.reconcile(subscriptions, subscribing, statuses);
-        retained.start(dispatcher.consume(!recovered.kept().isEmpty()));
-
+        consumer.follow(new DeliveryConsumer.Targets(
+                dispatcher, subscriptions, statuses, sessions::interestsChanged, shared::capacity));
+        retained.start(dispatcher::position);
         host.open(
                 runtime,
                 new Interceptors(
@@ -109,13 +101,13 @@ public final class Edge implements AutoCloseable, HealthCheck {
                         broker,
                         security,
                         sessions,
-                        new Interceptors.ForPublishers(publishing, wills),
-                        new Interceptors.ForSubscribers(subscribing, statuses, deliveries)));
+                        publishing,
+                        new Interceptors.ForSubscribers(subscribing, statuses, outboxes)));
         runtime.start();
 
         this.runtime = runtime;
         this.broker = broker;
-        this.clients = new ClientReports(runtime.loop(), table, subscriptions, deliveries);
+        this.clients = new ClientReports(runtime.loop(), table, subscriptions, outboxes);
     }
 
     /**
@@ -206,7 +198,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         return runtime.notReady();
     }
 
-    /** Stops the broker if it is the edge's own, withdraws what the edge asked for in Kafka, and stops. */
+    /** Drains the connections, stops the broker if it is the edge's own, stores the sessions, and stops. */
     @Override
     public void close() {
         runtime.close();

@@ -113,11 +113,8 @@ public final class HereaboutsExtension implements ExtensionMain {
 
     private static void check(HivemqConfig found, EdgeConfig config) {
         found.warnings(EdgeConfig.RECEIVE_MAXIMUM).forEach(LOG::warn);
-        List<String> problems =
-                found.problems(config.queueLimit(), config.queues().discardsOldest());
-        if (!problems.isEmpty()) {
-            throw new IllegalStateException(String.join("; ", problems));
-        }
+        found.queueWarnings(config.queues().messages(), config.queues().discardsOldest())
+                .forEach(LOG::warn);
     }
 
     private static Path configFile(File home) {

@@ -57,23 +57,24 @@ final class HivemqConfig {
     }
 
     /**
-     * Settings that an edge cannot work with, a line each; empty if there are none.
+     * Settings by which messages without entity are queued differently from the others, a line each; empty if there are
+     * none.
      *
-     * @param queueLimit messages that HiveMQ must be ready to queue for a client
-     * @param discardsOldest whether HiveMQ has to drop the oldest message of a full queue, not the new one
+     * @param queueLimit messages that the edge queues for a client
+     * @param discardsOldest whether the edge drops the oldest message of a full queue, not the new one
      */
-    public List<String> problems(int queueLimit, boolean discardsOldest) {
+    public List<String> queueWarnings(int queueLimit, boolean discardsOldest) {
         List<String> problems = new ArrayList<>();
         if (number(problems, "1000", "mqtt", "queued-messages", "max-queue-size") < queueLimit) {
             problems.add(file + ": mqtt/queued-messages/max-queue-size is '"
                     + text("1000", "mqtt", "queued-messages", "max-queue-size") + "', expected at least " + queueLimit
-                    + ": HiveMQ would drop deliveries that nobody counts");
+                    + ", as edge.queue-messages has it");
         }
         String strategy = text("discard", "mqtt", "queued-messages", "strategy");
         String expected = discardsOldest ? "discard-oldest" : "discard";
         if (!strategy.equals(expected)) {
             problems.add(file + ": mqtt/queued-messages/strategy is '" + strategy + "', expected '" + expected
-                    + "', as edge.queue-strategy has it: HiveMQ would drop others than are counted");
+                    + "', as edge.queue-strategy has it");
         }
         return problems;
     }

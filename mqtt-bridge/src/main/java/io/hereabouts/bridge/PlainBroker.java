@@ -5,7 +5,6 @@ import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import java.nio.file.Path;
 import java.util.Optional;
 
 /** An edge's HiveMQ with the edge's configuration but without the bridge, as the baseline for measurements. */
@@ -18,18 +17,17 @@ public final class PlainBroker implements AutoCloseable {
     }
 
     /**
-     * Starts the broker; it listens when this returns.
+     * Starts the broker, with sessions in memory; it listens when this returns.
      *
      * @param port a free one, not 0
-     * @param sessions directory for persistent sessions; empty: in memory
      * @throws IllegalStateException if it does not start
      */
-    public static PlainBroker launch(String host, int port, Optional<Path> sessions) throws InterruptedException {
+    public static PlainBroker launch(String host, int port) throws InterruptedException {
         // Kafka is never contacted
         EdgeConfig config = EdgeConfig.builder(
                         EdgeId.of("plain"), KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
                 .listen(host, port)
-                .sessions(sessions)
+                .sessions(Optional.empty())
                 .build();
         return new PlainBroker(EmbeddedBroker.start(EmbeddedBroker.Settings.of(config), Optional.empty()));
     }

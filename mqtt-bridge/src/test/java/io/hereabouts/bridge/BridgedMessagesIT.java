@@ -10,15 +10,12 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,12 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,7 +82,7 @@ class BridgedMessagesIT {
         await().untilAsserted(() -> assertThat(there.payloads()).contains("last"));
         assertThat(here.payloads()).hasSize(200 + 5).doesNotHaveDuplicates();
         assertThat(there.payloads()).hasSize(200 + 4).doesNotHaveDuplicates().doesNotContain("stays");
-        assertThat(stack.records(stack.topics.messages())).hasSize(200 + 4);
+        assertThat(stack.records(stack.topics.publications())).hasSize(200 + 4);
     }
 
     @Test
@@ -181,32 +172,18 @@ class BridgedMessagesIT {
         for (String topic : List.of("chat/cleared", "chat/replaced")) {
             here.blocking().publish(retained(topic, "old"));
         }
-        stack.client(away, "sees it").subscribe("chat/#", QOS_1);
-        await().untilAsserted(() -> assertThat(stack.count("hereabouts.edge.bridged", "direction", "in"))
-                .isEqualTo(2));
+        MqttTestClient witness = stack.client(away, "sees it");
+        witness.subscribe("chat/#", QOS_1);
+        await().until(() -> witness.received().size() == 2);
         away.close();
         here.blocking().publish(retained("chat/cleared", ""));
         here.blocking().publish(retained("chat/replaced", "new"));
-        deleteMessages();
 
         MqttTestClient back = stack.client(stack.edge("away", persistent), "back");
         back.subscribe("chat/#", QOS_1);
         back.publish("chat/live", QOS_1, "live");
         await().untilAsserted(() -> assertThat(back.payloads()).contains("live"));
         assertThat(back.payloads()).containsExactlyInAnyOrder("new", "live");
-    }
-
-    /** As Kafka's retention does. */
-    private void deleteMessages() throws Exception {
-        try (Admin admin = Admin.create(stack.kafka.base("test-admin"))) {
-            Map<TopicPartition, RecordsToDelete> all = new HashMap<>();
-            stack.records(stack.topics.messages())
-                    .forEach(r -> all.merge(
-                            new TopicPartition(r.topic(), r.partition()),
-                            RecordsToDelete.beforeOffset(r.offset() + 1),
-                            (a, b) -> a.beforeOffset() > b.beforeOffset() ? a : b));
-            admin.deleteRecords(all).all().get();
-        }
     }
 
     @Test
@@ -238,50 +215,7 @@ class BridgedMessagesIT {
         for (MqttTestClient each : List.of(here, there)) {
             await().untilAsserted(() -> assertThat(each.payloads()).containsExactly("is lost"));
         }
-        await().untilAsserted(
-                        () -> assertThat(stack.table(stack.topics.wills())).isEmpty());
-        assertThat(stack.records(stack.topics.messages())).hasSize(1);
-    }
-
-    @Test
-    void shouldSkipInvalidRecordsAndContinue() throws Exception {
-        Edge east = edge("east");
-        MqttTestClient there = stack.client(east, "there");
-        there.subscribe("#", QOS_1);
-        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(stack.kafka.producer("test"))) {
-            for (byte[] value : List.of(
-                    new byte[] {7},
-                    message("chat/#", null),
-                    message("$SYS/chat", null),
-                    message("elsewhere", null),
-                    message("chat/c", 0L),
-                    message("chat/c", null))) {
-                producer.send(new ProducerRecord<>(stack.topics.messages(), 0, new byte[] {1}, value))
-                        .get();
-            }
-        }
-        await().untilAsserted(() -> assertThat(there.payloads()).containsExactly("from afar"));
-        assertThat(stack.count("hereabouts.edge.ignored", "reason", "undecodable"))
-                .isEqualTo(2);
-        assertThat(stack.count("hereabouts.edge.dropped", "reason", "expired")).isEqualTo(1);
-        assertThat(stack.count("hereabouts.edge.bridged", "direction", "in")).isEqualTo(1);
-    }
-
-    private static byte[] message(String topic, @Nullable Long expiry) {
-        return Framing.encode(new Publication(
-                topic,
-                "id",
-                "p",
-                "afar",
-                1,
-                false,
-                expiry == null ? System.currentTimeMillis() : 0L,
-                expiry,
-                null,
-                null,
-                null,
-                null,
-                List.of(),
-                ByteBuffer.wrap("from afar".getBytes(StandardCharsets.UTF_8))));
+        await().untilAsserted(() -> assertThat(stack.wills()).isEmpty());
+        assertThat(stack.records(stack.topics.publications())).hasSize(1);
     }
 }

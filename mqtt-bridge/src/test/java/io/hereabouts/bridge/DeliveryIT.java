@@ -19,6 +19,7 @@ import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -51,23 +52,23 @@ class DeliveryIT {
         stack.close();
     }
 
-    private Edge edge(int window, long pendingBytes) {
-        return edge(window, pendingBytes, 256L << 20, false);
+    private Edge edge(int window, int queueMessages) {
+        return edge(window, queueMessages, 256L << 20, false);
     }
 
-    private Edge edge(int window, long pendingBytes, long backpressureBytes, boolean disconnectSlow) {
+    private Edge edge(int window, int queueMessages, long bufferBytes, boolean disconnectSlow) {
         return stack.edge("e", b -> b.disconnectSlow(disconnectSlow)
                 .retry(Duration.ofMillis(300))
                 .window(window)
-                .queueBytes(pendingBytes)
-                .backpressureBytes(backpressureBytes)
+                .queueMessages(queueMessages)
+                .bufferBytes(bufferBytes)
                 .maxPacket(4 << 20));
     }
 
     @Test
     void shouldTakeTheTimeInKafkaOffTheExpiry() {
         pipeline.define(N, "x");
-        MqttTestClient client = stack.client(edge(100, 1 << 20), "c");
+        MqttTestClient client = stack.client(edge(100, 1_000), "c");
         client.subscribe("t", QOS_1, "neighborhood", ZONE);
         pipeline.route = false;
         for (int seconds : List.of(1, 600)) {
@@ -91,7 +92,7 @@ class DeliveryIT {
     @Test
     void shouldDropDuplicatesAndWhatAFencedOwnerSends() {
         pipeline.define(N, "x");
-        MqttTestClient client = stack.client(edge(100, 1 << 20), "c");
+        MqttTestClient client = stack.client(edge(100, 1_000), "c");
         client.subscribe("t", QOS_1, "neighborhood", ZONE);
         pipeline.route = false;
         client.publish("t", QOS_1, "one", "entity", "x");
@@ -116,7 +117,7 @@ class DeliveryIT {
     @Test
     void shouldSkipWhatIsInvalidInMqttAndContinue() throws Exception {
         pipeline.define(N, "x");
-        Edge edge = edge(1, 1 << 20);
+        Edge edge = edge(1, 1_000);
         MqttTestClient client = stack.client(edge, "c");
         MqttTestClient other = stack.client(edge, "d");
         client.subscribe("t/#", QOS_1, "neighborhood", ZONE);
@@ -139,9 +140,7 @@ class DeliveryIT {
             assertThat(each.disconnectCause()).isEmpty();
         }
         assertThat(stack.count("hereabouts.edge.ignored", "reason", "undecodable"))
-                .isEqualTo(1);
-        assertThat(stack.count("hereabouts.edge.dropped", "reason", "not_subscribed"))
-                .isEqualTo(8);
+                .isEqualTo(5);
     }
 
     private static Publication foreign(int qos, String topic, @Nullable String responseTopic, String property) {
@@ -195,7 +194,7 @@ class DeliveryIT {
     @Test
     void shouldHonourReceiveMaximumAndMaximumPacketSize() {
         pipeline.define(N, "x");
-        Edge edge = edge(100, 1 << 20);
+        Edge edge = edge(100, 1_000);
         MqttTestClient reader = reader(edge, "reader");
         BlockingQueue<Mqtt5Publish> unacknowledged = reader.received();
         reader.async()
@@ -226,6 +225,32 @@ class DeliveryIT {
     }
 
     @Test
+    void shouldGoOnSendingWhileOnePubackIsWithheld() throws IOException {
+        pipeline.define(N, "x");
+        Edge edge = stack.edge("e");
+        MqttTestClient publisher = stack.client(edge, "p");
+        byte[] receiveMaximumOf2 = {0x21, 0, 2};
+        try (RawMqtt reader = new RawMqtt(edge.port(), "127.0.0.1")) {
+            reader.connect(new byte[] {'r'}, "", "", receiveMaximumOf2);
+            assertThat(reader.reason()).isZero();
+            reader.subscribe(RawMqtt.userProperties(1, "neighborhood", ZONE), "t", 1);
+            assertThat(reader.granted(1)).containsExactly(1);
+            publisher.publish("t", QOS_1, "withheld", "entity", "x");
+            byte[] withheld = reader.receiveQos1();
+
+            for (int i = 0; i < 20; i++) {
+                publisher.publish("t", QOS_1, "m" + i, "entity", "x");
+            }
+
+            for (int i = 0; i < 20; i++) {
+                byte[] packetId = reader.receiveQos1();
+                assertThat(packetId).isNotEqualTo(withheld);
+                reader.acknowledge(packetId);
+            }
+        }
+    }
+
+    @Test
     void shouldQueueABurstOfPlainMessagesInMemory() {
         Edge edge = stack.edge("e");
         offlineSubscriber(edge);
@@ -245,14 +270,14 @@ class DeliveryIT {
         Logger logger = (Logger) LoggerFactory.getLogger("io.hereabouts.bridge.delivery");
         logger.addAppender(log);
         try {
-            Edge edge = stack.edge("e", b -> b.window(10).queueMessages(10).plainQueue(20));
+            Edge edge = stack.edge("e", b -> b.queueMessages(10));
             offlineSubscriber(edge);
 
             publishPlain(stack.client(edge, "p"), 100);
 
             await().untilAsserted(() -> assertThat(
                             stack.count("hereabouts.edge.dropped", "reason", "broker_queue", "qos", "1"))
-                    .isEqualTo(70));
+                    .isEqualTo(90));
             assertThat(log.list).singleElement().asString().contains("WARN", "reader", "queue is full");
         } finally {
             logger.detachAppender(log);
@@ -306,7 +331,7 @@ class DeliveryIT {
     @Test
     void shouldBoundTheBufferOfASlowConsumerAndCountTheDrops() {
         pipeline.define(N, "x");
-        Edge edge = edge(10, 20_000);
+        Edge edge = edge(10, 50);
         MqttTestClient reader = reader(edge, "reader");
         BlockingQueue<Mqtt5Publish> unacknowledged = reader.received();
         reader.connect();
@@ -318,7 +343,7 @@ class DeliveryIT {
         }
         acks.forEach(CompletableFuture::join);
         await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "client_queue_full", "qos", "1") > 0);
-        assertThat(unacknowledged).as("HiveMQ sends no further batch").hasSizeBetween(1, 10);
+        assertThat(unacknowledged).as("the window").hasSize(10);
 
         await().untilAsserted(() -> {
             while (!unacknowledged.isEmpty()) {
@@ -335,7 +360,7 @@ class DeliveryIT {
     @Test
     void shouldBoundTheBuffersOfAllSlowConsumersAndServeTheOthers() throws Exception {
         pipeline.define(N, "x");
-        Edge edge = edge(10, 1 << 20, 40_000, false);
+        Edge edge = edge(10, 1_000, 40_000, false);
         List<MqttTestClient> stalled = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             MqttTestClient reader = reader(edge, "stalled-" + i);
@@ -350,16 +375,17 @@ class DeliveryIT {
             Mqtt5Publish read = client.received().poll(10, TimeUnit.SECONDS);
             assertThat(read).isNotNull().extracting(MqttPackets::payload).isEqualTo("m" + i);
         }
-        // 50 of each QoS are more than HiveMQ has of a client, and 256 bytes the least that one takes
-        double waiting = 2 * 4 * 50 - stack.count("hereabouts.edge.dropped", "reason", "client_queue_full");
-        assertThat(waiting * 256).isLessThan(40_000);
+        assertThat(stack.count("hereabouts.edge.dropped", "reason", "client_queue_full"))
+                .isPositive();
+        assertThat(stack.registry.get("hereabouts.edge.pending.bytes").gauge().value())
+                .isLessThan(2 * 40_000);
         stalled.forEach(reader -> reader.disconnect());
     }
 
     @Test
     void shouldDisconnectASlowConsumerIfConfiguredAndKeepItsSession() {
         pipeline.define(N, "x");
-        Edge edge = edge(10, 20_000, 1 << 20, true);
+        Edge edge = edge(10, 50, 1 << 20, true);
         MqttTestClient reader = reader(edge, "reader");
         reader.startSession(60);
         reader.subscribe("t", QOS_1, "neighborhood", ZONE);
@@ -424,7 +450,7 @@ class DeliveryIT {
     @Test
     void shouldKeepTheOrderOfAnEntityThroughPipelinedPublishes() {
         pipeline.define(N, "x");
-        Edge edge = edge(1_000, 1 << 20);
+        Edge edge = edge(1_000, 1_000);
         MqttTestClient client = stack.client(edge, "c");
         client.subscribe("t", QOS_1, "neighborhood", ZONE);
         List<String> expected = new ArrayList<>();

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
@@ -186,30 +185,6 @@ class EdgeIT {
             });
             assertThat(plain.received()).hasSize(1);
             assertThat(near.received()).hasSize(1);
-        }
-    }
-
-    /** HiveMQ does not notify extensions when a session is ended this way. */
-    @Test
-    void shouldPublishAWillThatWaitsWhenItsSessionIsEnded() {
-        try (EdgeStack stack = new EdgeStack()) {
-            MqttTestClient client = MqttTestClient.create(stack.edge("e1").port(), "c");
-            client.blocking()
-                    .connectWith()
-                    .sessionExpiryInterval(3_600)
-                    .willPublish()
-                    .topic("a/b")
-                    .delayInterval(3_600)
-                    .userProperties(MqttPackets.userProperties("entity", "d/1"))
-                    .applyWillPublish()
-                    .send();
-            client.blocking()
-                    .disconnectWith()
-                    .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
-                    .send();
-            EdgeStack.endSessionOnceOffline("c");
-            await().untilAsserted(() ->
-                    assertThat(stack.records(stack.topics.publications())).hasSize(1));
         }
     }
 

@@ -6,6 +6,7 @@ import com.hivemq.extension.sdk.api.services.Services;
 import com.hivemq.extension.sdk.api.services.session.ClientService;
 import com.hivemq.extension.sdk.api.services.subscription.TopicSubscription;
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -13,6 +14,9 @@ import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.kafka.StoredClaim;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
@@ -30,12 +34,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** A Kafka that all tests share, topics and edges of one test's own, and clients. */
 final class EdgeStack implements AutoCloseable {
@@ -109,6 +117,7 @@ final class EdgeStack implements AutoCloseable {
     static Set<String> stored(String client) {
         return Services.subscriptionStore().getSubscriptions(client).join().stream()
                 .map(TopicSubscription::getTopicFilter)
+                .filter(filter -> !filter.equals(HiddenTopics.STORED))
                 .collect(Collectors.toSet());
     }
 
@@ -155,6 +164,38 @@ final class EdgeStack implements AutoCloseable {
             }
         }
         return table;
+    }
+
+    /** The keys of the subscriptions that Kafka has. */
+    List<String> subscriptions() {
+        return sessionKeys(SessionKey.SUBSCRIPTION_PREFIX);
+    }
+
+    /** The keys of the wills that Kafka has. */
+    List<String> wills() {
+        return sessionKeys(SessionKey.WILL_PREFIX);
+    }
+
+    private List<String> sessionKeys(String part) {
+        return table(topics.sessions()).keySet().stream()
+                .filter(key -> key.contains("\0" + part))
+                .toList();
+    }
+
+    /** The edges that have a claim of the client id, in the order of their claims. */
+    List<String> claims(String client) {
+        SessionRegistry registry = new SessionRegistry();
+        records(topics.sessions()).forEach(registry::apply);
+        return registry.records(client).stream().map(StoredClaim::edge).toList();
+    }
+
+    /** Writes a record as its owner would; null deletes the key. */
+    void write(String topic, int partition, byte[] key, byte @Nullable [] value) {
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {
+            producer.send(new ProducerRecord<>(topic, partition, key, value)).get();
+        } catch (InterruptedException | ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** All records of a Kafka topic but probes. */

@@ -12,7 +12,6 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.InterestRequest;
-import io.hereabouts.schemas.avro.Subscription;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicAdmin;
@@ -44,17 +43,14 @@ class EdgeStartIT {
             writeOrphans(stack, "some.e1");
             writeOrphans(stack, "e12");
             assertThat(stack.table(stack.topics.interests())).hasSize(3);
-            assertThat(stack.table(stack.topics.subscriptions())).hasSize(3);
 
             Edge edge = stack.edge("e1");
 
             assertThat(edge.port()).isPositive();
-            assertThat(stack.table(stack.topics.interests()).keySet())
+            await().untilAsserted(() -> assertThat(
+                            stack.table(stack.topics.interests()).keySet())
                     .hasSize(2)
-                    .allMatch(key -> key.endsWith("|some.e1") || key.endsWith("|e12"));
-            assertThat(stack.table(stack.topics.subscriptions()).keySet())
-                    .hasSize(2)
-                    .allMatch(key -> key.startsWith("some.e1\0") || key.startsWith("e12\0"));
+                    .allMatch(key -> key.endsWith("|some.e1") || key.endsWith("|e12")));
         }
     }
 
@@ -98,18 +94,12 @@ class EdgeStartIT {
 
     private static void writeOrphans(EdgeStack stack, String edge) throws Exception {
         Interest interest = new Interest(neighborhood(ZONE), TopicFilter.parse("a/#"), EdgeId.of(edge));
-        Subscription row = new Subscription(
-                edge, "car", "a/#", "mine", neighborhood(ZONE).value(), ZONE, 1, false, false, 0, null);
+
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(stack.kafka.producer("killed"))) {
             producer.send(new ProducerRecord<>(
                             stack.topics.interests(),
                             Keys.interest(interest),
                             Framing.encode(new InterestRequest(ZONE, 1L))))
-                    .get();
-            producer.send(new ProducerRecord<>(
-                            stack.topics.subscriptions(),
-                            Keys.subscription(EdgeId.of(edge), "car", "a/#", "mine"),
-                            Framing.encode(row)))
                     .get();
         }
     }

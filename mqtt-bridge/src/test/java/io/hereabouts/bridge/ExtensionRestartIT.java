@@ -21,9 +21,11 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.assertj.core.util.introspection.FieldSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -53,10 +55,10 @@ class ExtensionRestartIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldMakeClientsReconnectAndLeaveNoOrphans(boolean keepsSessions, @TempDir Path directory)
+    void shouldMakeClientsReconnectAndLeaveNoOrphans(boolean persistsPlain, @TempDir Path directory)
             throws InterruptedException {
         stack.pipeline().define(EdgeStack.neighborhood(ZONE), "x");
-        Extension extension = new Extension(Optional.of(directory).filter(there -> keepsSessions));
+        Extension extension = new Extension(Optional.of(directory).filter(there -> persistsPlain));
         EmbeddedBroker hivemq = extension.startBroker();
         try (hivemq) {
             MqttTestClient persistent = MqttTestClient.create(extension.edge().port(), "persistent");
@@ -72,14 +74,11 @@ class ExtensionRestartIT {
                     .extracting(client -> client.awaitDisconnect().getReasonCode())
                     .containsOnly(Mqtt5DisconnectReasonCode.ADMINISTRATIVE_ACTION);
             MqttTestClient back = MqttTestClient.create(extension.edge().port(), "persistent");
-            assertThat(resume(back)).isEqualTo(keepsSessions);
-            if (!keepsSessions) {
-                back.subscribe("persistent", QOS_1, "neighborhood", ZONE);
-            }
+            assertThat(resume(back)).isTrue();
             back.publish("persistent", QOS_1, "heard again", "entity", "x");
             await().untilAsserted(() -> assertThat(back.payloads()).containsExactly("heard again"));
-            awaitOnlyPersistent(stack.topics.subscriptions());
-            awaitOnlyPersistent(stack.topics.interests());
+            awaitOnlyPersistent(stack::subscriptions);
+            awaitOnlyPersistent(() -> stack.table(stack.topics.interests()).keySet());
         }
     }
 
@@ -111,12 +110,10 @@ class ExtensionRestartIT {
         }
     }
 
-    private void awaitOnlyPersistent(String table) {
+    private void awaitOnlyPersistent(Supplier<Collection<String>> keys) {
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(stack.table(table).keySet())
-                        .singleElement()
-                        .asString()
-                        .contains("persistent"));
+                .untilAsserted(
+                        () -> assertThat(keys.get()).singleElement().asString().contains("persistent"));
     }
 
     /** Connects; returns whether there was a session. */

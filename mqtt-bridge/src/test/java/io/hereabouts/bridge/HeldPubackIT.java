@@ -36,8 +36,6 @@ class HeldPubackIT {
             for (MqttTestClient client : List.of(leaves, leavesAnEntity, wantsItsWill, stays, ended)) {
                 var unused = client.async().publish(MqttPackets.message("bridged", QOS_1, "waits for Kafka"));
             }
-            await().until(() -> listener.received().size() == 5);
-            drain(listener);
 
             var unused = List.of(
                     leaves.async().disconnectWith().sessionExpiryInterval(0).send(),
@@ -48,8 +46,8 @@ class HeldPubackIT {
                             .disconnectWith()
                             .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                             .send(),
-                    stays.async().publish(MqttPackets.message("plain", QOS_1, "would overtake")));
-            assertThat(drain(listener)).isEmpty();
+                    stays.async().publish(MqttPackets.message("bridged", QOS_1, "would overtake")));
+            await().until(() -> !ended.isConnected());
             Services.clientService().invalidateSession("is ended").join();
 
             assertThat(stays.awaitDisconnect().getReasonCode()).isEqualTo(Mqtt5DisconnectReasonCode.QUOTA_EXCEEDED);

@@ -28,7 +28,7 @@ class HivemqConfigTest {
                   <queued-messages><max-queue-size>${ENV:QUEUE}</max-queue-size></queued-messages>
                 </mqtt>""");
 
-        assertThat(config.problems(QUEUE_LIMIT, false)).isEmpty();
+        assertThat(config.queueWarnings(QUEUE_LIMIT, false)).isEmpty();
         assertThat(config.warnings(RECEIVE_MAXIMUM)).isEmpty();
         assertThat(config.persistsSessions()).isFalse();
     }
@@ -37,7 +37,7 @@ class HivemqConfigTest {
     void shouldMeasureHivemqsDefaults() throws IOException {
         HivemqConfig config = config("<listeners/>");
 
-        assertThat(config.problems(QUEUE_LIMIT, false)).singleElement().satisfies(line -> assertThat(line)
+        assertThat(config.queueWarnings(QUEUE_LIMIT, false)).singleElement().satisfies(line -> assertThat(line)
                 .contains("max-queue-size is '1000', expected at least 2000"));
         assertThat(config.persistsSessions()).isTrue();
         assertThat(config.warnings(RECEIVE_MAXIMUM)).singleElement().satisfies(line -> assertThat(line)
@@ -45,7 +45,7 @@ class HivemqConfigTest {
     }
 
     @Test
-    void shouldNameWhatItCannotLiveWith() throws IOException {
+    void shouldWarnOfQueuesThatDifferFromTheEdges() throws IOException {
         HivemqConfig config = config(
                 """
                 <persistence><mode>in-memory</mode></persistence>
@@ -53,11 +53,11 @@ class HivemqConfigTest {
                   <max-queue-size>${MISSING}</max-queue-size><strategy>discard-oldest</strategy>
                 </queued-messages></mqtt>""");
 
-        assertThat(config.problems(QUEUE_LIMIT, false))
+        assertThat(config.queueWarnings(QUEUE_LIMIT, false))
                 .hasSize(2)
                 .anySatisfy(line -> assertThat(line).contains("max-queue-size is '${MISSING}', expected a number"))
                 .anySatisfy(line -> assertThat(line).contains("strategy is 'discard-oldest', expected 'discard'"));
-        assertThat(config.problems(QUEUE_LIMIT, true)).singleElement().satisfies(line -> assertThat(line)
+        assertThat(config.queueWarnings(QUEUE_LIMIT, true)).singleElement().satisfies(line -> assertThat(line)
                 .contains("max-queue-size"));
     }
 

@@ -204,9 +204,23 @@ final class RawMqtt implements Closeable {
 
     /** Reads a PUBLISH at QoS 2; returns its packet id. */
     byte[] receiveQos2() throws IOException {
+        return receivePublish(QOS_2);
+    }
+
+    /** Reads a PUBLISH at QoS 1; returns its packet id. */
+    byte[] receiveQos1() throws IOException {
+        return receivePublish(QOS_1);
+    }
+
+    /** Sends a PUBACK. */
+    void acknowledge(byte[] packetId) throws IOException {
+        send(0x40, packetId);
+    }
+
+    private byte[] receivePublish(int type) throws IOException {
         InputStream in = socket.getInputStream();
-        if ((in.read() & 0xF6) != QOS_2) {
-            throw new IOException("not a PUBLISH at QoS 2");
+        if ((in.read() & 0xF6) != type) {
+            throw new IOException("not a PUBLISH at QoS " + (type >> 1 & 3));
         }
         byte[] publish = in.readNBytes(length(in));
         int topicLength = ((publish[0] & 0xFF) << 8) | (publish[1] & 0xFF);

@@ -14,7 +14,6 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.InterestRequest;
-import io.hereabouts.schemas.avro.Subscription;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -23,8 +22,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,16 +49,14 @@ class ReconciliationIT {
     void crash(@TempDir Path directory) {
         pipeline.define(N1, "a1", "a2");
         Edge first = stack.persistentEdge(directory);
-        for (String id : Set.of("whole", "rowless")) {
+        for (String id : Set.of("whole", "unknown")) {
             connect(first, id).subscribe(id, QOS_1, "neighborhood", ONE);
         }
         first.close();
-        assertThat(stack.table(stack.topics.subscriptions())).hasSize(2);
-        write(
-                stack.topics.subscriptions(),
-                Keys.subscription(E, "ghost", "t", "n"),
-                Framing.encode(new Subscription("e", "ghost", "t", "n", N1.value(), ONE, 1, false, false, 0, null)));
-        write(stack.topics.subscriptions(), Keys.subscription(E, "rowless", "rowless", N1.value()), null);
+        assertThat(stack.subscriptions()).hasSize(2);
+        stack.table(stack.topics.sessions()).keySet().stream()
+                .filter(key -> key.startsWith("unknown"))
+                .forEach(key -> write(stack.topics.sessions(), key.getBytes(StandardCharsets.UTF_8), null));
         write(stack.topics.interests(), interest("unwanted"), Framing.encode(new InterestRequest(ONE, 7L)));
         started = stack.persistentEdge(directory);
     }
@@ -87,41 +82,23 @@ class ReconciliationIT {
     }
 
     @Test
-    void shouldRemoveARowWithoutSession() {
-        await().until(() -> !hasRow("ghost"));
-        assertThat(stack.count("hereabouts.edge.reconciled", "kind", "missing_in_broker"))
-                .isPositive();
-    }
-
-    @Test
-    void shouldEndASessionWithoutItsRow() {
-        assertThat(hasSession("rowless"))
+    void shouldEndASessionOfTheBrokerThatKafkaNoLongerHas() {
+        assertThat(hasSession("unknown"))
                 .as("it has to subscribe anew, so it must be told so")
                 .isFalse();
-        await().until(() -> !hasInterest("rowless"));
+        await().until(() -> !hasInterest("unknown"));
     }
 
     @Test
-    void shouldWithdrawAnInterestWithoutRow() {
+    void shouldWithdrawAnInterestWithoutSubscription() {
         await().until(() -> !hasInterest("unwanted"));
     }
 
     @Test
     void shouldKeepWhatIsConsistent() {
         assertThat(hasSession("whole")).isTrue();
-        assertThat(hasRow("whole")).isTrue();
+        assertThat(hasSubscription("whole")).isTrue();
         assertThat(hasInterest("whole")).isTrue();
-    }
-
-    @Test
-    void shouldRemoveARowWhoseSubscriptionTheBrokerHasNot() {
-        MqttTestClient client = connect(edge(), "forgotten");
-        client.subscribe("forgotten", QOS_1, "neighborhood", ONE);
-        Services.subscriptionStore()
-                .removeSubscriptions("forgotten", EdgeStack.stored("forgotten"))
-                .join();
-
-        await().until(() -> !hasRow("forgotten") && !hasInterest("forgotten"));
     }
 
     /** HiveMQ has stored what it wants, and has not sent the SUBACK. */
@@ -140,10 +117,10 @@ class ReconciliationIT {
                                 .build())
                 .join();
 
-        await().until(() -> EdgeStack.stored("cut off").equals(answered));
-        assertThat(stack.count("hereabouts.edge.reconciled", "kind", "unsubscribed"))
-                .isEqualTo(1);
-        assertThat(client.isConnected()).as("its session goes on").isTrue();
+        client.disconnect();
+
+        assertThat(hasSession("cut off")).isTrue();
+        assertThat(EdgeStack.stored("cut off")).isEqualTo(answered);
     }
 
     @Test
@@ -161,8 +138,8 @@ class ReconciliationIT {
                 .isEqualTo(1);
     }
 
-    private boolean hasRow(String client) {
-        return stack.table(stack.topics.subscriptions()).keySet().stream().anyMatch(key -> key.contains(client));
+    private boolean hasSubscription(String client) {
+        return stack.subscriptions().stream().anyMatch(key -> key.contains(client));
     }
 
     private static byte[] interest(String topicFilter) {
@@ -181,10 +158,6 @@ class ReconciliationIT {
                 .mapToInt(r -> r.partition())
                 .findFirst()
                 .orElse(0);
-        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(stack.kafka.producer("test"))) {
-            producer.send(new ProducerRecord<>(topic, partition, key, value)).get();
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
+        stack.write(topic, partition, key, value);
     }
 }

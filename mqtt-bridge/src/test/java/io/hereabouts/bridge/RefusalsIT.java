@@ -66,11 +66,10 @@ class RefusalsIT {
                 .window(100)
                 .queueMessages(100)
                 .queueBytes(1 << 20)
-                .backpressureBytes(1 << 20)
+                .bufferBytes(1 << 20)
                 .qos0Bytes(1 << 20)
                 .maxPayload(1_000)
                 .maxPacket(4 << 20)
-                .plainQueue(100)
                 .retainedBytes(0));
     }
 
@@ -139,7 +138,6 @@ class RefusalsIT {
     void shouldRefuseSubscribe(String name, String filter, int code, String reason, String[] properties) {
         MqttTestClient client = STACK.client(EDGE, "subscriber");
         Map<String, String> interests = STACK.table(STACK.topics.interests());
-        Map<String, String> rows = STACK.table(STACK.topics.subscriptions());
 
         Mqtt5SubAck suback = catchThrowableOfType(
                         Mqtt5SubAckException.class, () -> client.subscribe(filter, MqttQos.AT_LEAST_ONCE, properties))
@@ -151,7 +149,7 @@ class RefusalsIT {
         assertThat(EdgeStack.stored("subscriber")).isEmpty();
         await().untilAsserted(() -> {
             assertThat(STACK.table(STACK.topics.interests())).isEqualTo(interests);
-            assertThat(STACK.table(STACK.topics.subscriptions())).isEqualTo(rows);
+            assertThat(STACK.subscriptions()).isEmpty();
         });
         client.close();
     }
@@ -336,7 +334,7 @@ class RefusalsIT {
                 .contains(reason);
         assertThat(STACK.count("hereabouts.edge.refused", "packet", "connect", "reason", counted))
                 .isEqualTo(before + 1);
-        assertThat(STACK.table(STACK.topics.wills())).isEmpty();
+        assertThat(STACK.wills()).isEmpty();
     }
 
     @Test

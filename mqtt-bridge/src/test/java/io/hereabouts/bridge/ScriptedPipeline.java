@@ -33,6 +33,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -71,7 +72,9 @@ final class ScriptedPipeline implements AutoCloseable {
     ScriptedPipeline(KafkaConnection kafka, TopicCatalogue topics) {
         this.topics = topics;
         this.producer = new KafkaProducer<>(kafka.producer("scripted-pipeline"));
-        this.consumer = new KafkaConsumer<>(kafka.consumer("scripted-pipeline"));
+        Map<String, Object> settings = kafka.consumer("scripted-pipeline");
+        settings.put(ConsumerConfig.GROUP_ID_CONFIG, topics.routerGroup());
+        this.consumer = new KafkaConsumer<>(settings);
         List<TopicPartition> all = new ArrayList<>();
         for (String topic : List.of(topics.interests(), topics.publications())) {
             consumer.partitionsFor(topic).forEach(p -> all.add(new TopicPartition(topic, p.partition())));
@@ -105,8 +108,10 @@ final class ScriptedPipeline implements AutoCloseable {
     private void run() {
         try (consumer;
                 producer) {
+            boolean uncommitted = false;
             while (!closed) {
-                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
+                var records = consumer.poll(Duration.ofMillis(100));
+                for (ConsumerRecord<byte[], byte[]> record : records) {
                     if (Keys.isProbe(record.key())) {
                         continue;
                     }
@@ -115,6 +120,13 @@ final class ScriptedPipeline implements AutoCloseable {
                     } else if (route) {
                         publication(record);
                     }
+                }
+                uncommitted |= !records.isEmpty();
+                if (uncommitted && records.isEmpty()) {
+                    // as a router does: only when Kafka has the deliveries
+                    producer.flush();
+                    consumer.commitSync();
+                    uncommitted = false;
                 }
             }
         } catch (WakeupException e) {

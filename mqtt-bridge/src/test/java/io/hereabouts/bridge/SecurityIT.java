@@ -167,13 +167,8 @@ class SecurityIT {
         Edge another = secured.another("another");
         MqttTestClient alice = secured.connected("everywhere", "alice");
         assertThat(suback(alice, "chat/bob")).isZero();
-        await().until(() ->
-                !secured.stack.table(secured.stack.topics.sessions()).isEmpty());
 
-        MqttTestClient bob = secured.client(another, "everywhere", "bob");
-        assertThat(bob.tryConnect()).isZero();
-        assertThat(disconnect(bob)).isEqualTo(0x87);
-        assertThat(secured.refused("connection", "takeover")).isEqualTo(1);
+        assertThat(secured.client(another, "everywhere", "bob").tryConnect()).isEqualTo(0x87);
         try (MqttTestClient speaker = secured.connected("speaker", "bob")) {
             speaker.blocking().publish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "undisturbed"));
         }
@@ -351,12 +346,12 @@ class SecurityIT {
                 .connectWith()
                 .willPublish(message(topic, MqttQos.AT_LEAST_ONCE, "granted", "entity", "vehicle/alice"))
                 .send();
-        assertThat(secured.stack.table(secured.stack.topics.wills())).hasSize(1);
+        assertThat(secured.stack.wills()).hasSize(1);
         granted.blocking()
                 .disconnectWith()
                 .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                 .send();
-        await().until(() -> secured.stack.table(secured.stack.topics.wills()).isEmpty());
+        await().until(() -> secured.stack.wills().isEmpty());
         assertThat(secured.stack.records(secured.stack.topics.publications()).stream()
                         .map(record -> new String(record.value(), StandardCharsets.UTF_8))
                         .filter(text -> text.contains(topic) || text.contains("denied")))

@@ -9,14 +9,10 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.record.Framing;
-import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +20,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,7 +71,7 @@ class SessionRestartIT {
         publish(publisher, 0, 300);
         await().untilAsserted(() -> assertThat(queued()).isEqualTo(300));
         first.close();
-        assertThat(stack.table(stack.topics.subscriptions())).hasSize(2);
+        assertThat(stack.subscriptions()).hasSize(3);
         publish(publisher, 300, 600);
 
         Edge second = stack.persistentEdge(directory);
@@ -94,20 +89,17 @@ class SessionRestartIT {
                 .as("all, no duplicates")
                 .containsExactlyInAnyOrderElementsOf(
                         IntStream.range(0, 610).boxed().toList());
-        assertThat(stack.count("hereabouts.edge.reconciled", "kind", "unserved_status"))
-                .isEqualTo(1);
+
         again.blocking().unsubscribeWith().topicFilter("t").send();
-        await().untilAsserted(() ->
-                assertThat(stack.table(stack.topics.subscriptions())).hasSize(1));
+        await().untilAsserted(() -> assertThat(stack.subscriptions()).hasSize(2));
         again.endSession();
-        await().untilAsserted(() ->
-                assertThat(stack.table(stack.topics.subscriptions())).isEmpty());
+        await().untilAsserted(() -> assertThat(stack.subscriptions()).isEmpty());
         await().untilAsserted(
                         () -> assertThat(stack.table(stack.topics.interests())).isEmpty());
     }
 
     @Test
-    void shouldKeepOnePayloadForAllClientsWhateverTheyCallTheNeighborhood() throws IOException {
+    void shouldStoreAPayloadWithNoSessionThatWaitsForIt() {
         int clients = 8;
         byte[] incompressible = new byte[1_000_000];
         new Random(1).nextBytes(incompressible);
@@ -127,13 +119,10 @@ class SessionRestartIT {
         await().untilAsserted(() -> assertThat(queued()).isEqualTo(clients));
         first.close();
 
-        try (Stream<Path> files = Files.walk(directory)) {
-            assertThat(files.filter(file -> file.toString().contains("publish_payload_store"))
-                            .mapToLong(file -> file.toFile().length())
-                            .sum())
-                    .as("bytes of HiveMQ's payload store")
-                    .isBetween(1L * incompressible.length, 3L * incompressible.length);
-        }
+        assertThat(stack.records(stack.topics.sessions()).stream()
+                        .mapToInt(record -> record.serializedValueSize())
+                        .sum())
+                .isLessThan(incompressible.length);
         Edge second = stack.persistentEdge(directory);
         for (int c = 0; c < clients; c++) {
             MqttTestClient again = resume(second, "offline-" + c);
@@ -169,7 +158,7 @@ class SessionRestartIT {
     }
 
     @Test
-    void shouldKeepThePublicationIdOfAQos2PublishUntilItIsReleasedWhateverDupSays() throws Exception {
+    void shouldWriteAQos2PublishOnceUntilItIsReleasedWhateverDupSays() throws Exception {
         Edge first = stack.persistentEdge(directory);
         assertThat(RawMqtt.inSession(first, true, "t", "x", "same")).isZero();
         first.close();
@@ -188,9 +177,7 @@ class SessionRestartIT {
         for (var record : stack.records(stack.topics.publications())) {
             ids.add(Framing.decode(record.value(), Publication.class).getPublicationId());
         }
-        assertThat(ids).hasSize(4);
-        assertThat(ids.get(1)).isEqualTo(ids.get(0));
-        assertThat(ids.subList(1, 4)).doesNotHaveDuplicates();
+        assertThat(ids).hasSize(3).doesNotHaveDuplicates();
     }
 
     @Test
@@ -203,48 +190,23 @@ class SessionRestartIT {
             client.disconnect();
         }
         first.close();
-        assertThat(stack.table(stack.topics.sessions()))
-                .as("claims of sessions that are kept")
-                .containsOnlyKeys("before", "after");
         Edge other = stack.edge("other");
-        MqttTestClient before = persistent(other, "before");
-        await().untilAsserted(() -> assertThat(claimOf("before")).isEqualTo("other"));
+        MqttTestClient before = resume(other, "before");
 
         stack.persistentEdge(directory);
 
-        await().untilAsserted(() -> assertThat(
-                        stack.table(stack.topics.subscriptions()).keySet())
-                .hasSize(2)
-                .allMatch(key -> key.startsWith("e\0after\0")));
         assertThat(EdgeStack.stored("before"))
                 .as("of the edge that was started last")
                 .isEmpty();
-        await().untilAsserted(() -> assertThat(claimOf("after")).isEqualTo("e"));
-        assertThat(before.isConnected()).isTrue();
-
-        MqttTestClient after = persistent(other, "after");
-        await().untilAsserted(() ->
-                assertThat(stack.table(stack.topics.subscriptions())).isEmpty());
-        assertThat(claimOf("before")).isEqualTo("other");
-        for (MqttTestClient client : List.of(before, after)) {
-            client.endSession();
-        }
-        await().untilAsserted(
-                        () -> assertThat(stack.table(stack.topics.sessions())).isEmpty());
-    }
-
-    private String claimOf(String client) {
-        return stack.records(stack.topics.sessions()).stream()
-                .filter(r -> new String(r.key(), StandardCharsets.UTF_8).equals(client) && r.value() != null)
-                .reduce((earlier, later) -> later)
-                .map(r -> {
-                    try {
-                        return Framing.decode(r.value(), SessionClaim.class).getEdge();
-                    } catch (UndecodableException e) {
-                        throw new IllegalStateException(e);
-                    }
-                })
-                .orElse("");
+        assertThat(stack.claims("after")).containsExactly("e");
+        MqttTestClient after = resume(other, "after");
+        await().until(() -> EdgeStack.stored("after").isEmpty());
+        await().untilAsserted(() -> assertThat(pipeline.interests())
+                .extracting(interest -> interest.edge().value())
+                .containsOnly("other"));
+        List.of(before, after).forEach(MqttTestClient::endSession);
+        await().until(() ->
+                stack.claims("before").isEmpty() && stack.claims("after").isEmpty());
     }
 
     private void publish(MqttTestClient publisher, int from, int to) {
@@ -264,9 +226,9 @@ class SessionRestartIT {
                 .toList();
     }
 
-    /** How many messages HiveMQ has queued for offline sessions. */
+    /** How many messages wait for offline sessions. */
     private double queued() {
-        return stack.registry.find("hereabouts.edge.in.flight").gauges().stream()
+        return stack.registry.find("hereabouts.edge.queued").gauges().stream()
                 .mapToDouble(g -> g.value())
                 .sum();
     }

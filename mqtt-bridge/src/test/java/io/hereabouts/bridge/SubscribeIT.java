@@ -71,7 +71,7 @@ class SubscribeIT {
     private void awaitNothingLeft() {
         await().untilAsserted(() -> {
             assertThat(stack.table(stack.topics.interests())).isEmpty();
-            assertThat(stack.table(stack.topics.subscriptions())).isEmpty();
+            assertThat(stack.subscriptions()).isEmpty();
         });
     }
 
@@ -152,7 +152,7 @@ class SubscribeIT {
         client.publish("t", QOS_1, "no more", "entity", "a1");
         client.publish("t", QOS_1, "new", "entity", "b1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("old", "new"));
-        assertThat(stack.table(stack.topics.subscriptions())).hasSize(1);
+        assertThat(stack.subscriptions()).hasSize(1);
     }
 
     @Test
@@ -165,8 +165,7 @@ class SubscribeIT {
         second.subscribe("t", QOS_1, "neighborhood", ONE);
         assertThat(pipeline.requests).hasSize(requests);
         first.disconnect();
-        await().untilAsserted(() ->
-                assertThat(stack.table(stack.topics.subscriptions())).hasSize(1));
+        await().untilAsserted(() -> assertThat(stack.subscriptions()).hasSize(1));
         assertThat(stack.table(stack.topics.interests())).hasSize(1);
         second.publish("t", QOS_1, "x", "entity", "a1");
         await().untilAsserted(() -> assertThat(second.payloads()).containsExactly("x"));
@@ -372,7 +371,7 @@ class SubscribeIT {
         MqttTestClient offline = MqttTestClient.create(edge.port(), "offline");
         offline.startSession(60);
         offline.subscribe("t", QOS_1, "neighborhood", ONE);
-        assertThat(stack.table(stack.topics.subscriptions())).hasSize(1);
+        assertThat(stack.subscriptions()).hasSize(1);
         offline.blocking()
                 .disconnectWith()
                 .sessionExpiryInterval(end == End.BY_ITS_DISCONNECT ? 0 : 60)

@@ -10,6 +10,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.DeliveryBytes;
 import io.hereabouts.schemas.record.PublicationBytes;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.header.Headers;
@@ -71,7 +72,13 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
             reroute(publication, source);
             return;
         }
-        store.index().lookup(entity, framed, (int) (topic >>> 32), (int) topic, matches);
+        store.index()
+                .lookup(
+                        Keys.isEntity(entity) ? entity : draw(entity, source),
+                        framed,
+                        (int) (topic >>> 32),
+                        (int) topic,
+                        matches);
         if (!matches.entityKnown() || matches.edges() == 0 || (source.offset() & CHECKED_OFFSETS) == 0) {
             int right = Partitions.partitionOf(entity, generation.partitions());
             if (right != source.partition()) {
@@ -110,6 +117,16 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
                 publication,
                 source,
                 new RecordHeaders(List.of(publication.headers().lastHeader(RerouteHeader.HEADER))));
+    }
+
+    /**
+     * Stands for the entity of a message that has none, so that those of one topic name spread over a group's edges.
+     */
+    private static byte[] draw(byte[] key, RecordMetadata source) {
+        return ByteBuffer.allocate(1 + Long.BYTES)
+                .put(key[0])
+                .putLong(source.offset())
+                .array();
     }
 
     private static long topicRange(byte @Nullable [] entity, byte @Nullable [] framed) throws UndecodableException {

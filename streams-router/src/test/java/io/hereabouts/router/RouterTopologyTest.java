@@ -14,6 +14,7 @@ import io.hereabouts.schemas.record.Framing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Headers;
@@ -158,6 +159,23 @@ class RouterTopologyTest {
             assertThat(e1.received(car).handles()).contains(CENTRE.handle()).hasSize(first ? 2 : 1);
         }
         assertThat(toE1).isBetween(20, 80);
+    }
+
+    @Test
+    void shouldSpreadMessagesWithoutEntityOfOneTopicNameOverTheEdgesOfAGroup() {
+        router.start();
+        router.interest(NeighborhoodId.EVERYWHERE, "$share/g/#", "e1", 1);
+        router.interest(NeighborhoodId.EVERYWHERE, "$share/g/#", "e2", 1);
+        router.interest(NeighborhoodId.EVERYWHERE, "#", "e3", 1);
+        for (int i = 0; i < 100; i++) {
+            router.publish(Keys.withoutEntity("jobs"), "jobs", "job " + i);
+        }
+        Set<String> first = router.readEdge("e1").received().keySet();
+        assertThat(first).hasSizeBetween(20, 80);
+        assertThat(router.readEdge("e2").received().keySet())
+                .hasSize(100 - first.size())
+                .doesNotContainAnyElementsOf(first);
+        assertThat(router.readEdge("e3").received()).hasSize(100);
     }
 
     @Test

@@ -26,6 +26,11 @@ public record Group(NeighborhoodId neighborhood, SubscribedFilter filter) {
         return id().handle();
     }
 
+    /** Its interest at an edge. */
+    public Interest interestOf(EdgeId edge) {
+        return new Interest(neighborhood, filter.topicFilter(), filter.share(), edge);
+    }
+
     /** An id that no neighborhood has, since what it is the hash of is no descriptor. */
     public NeighborhoodId id() {
         return NeighborhoodId.ofCanonical(neighborhood.value() + "|" + filter.text());

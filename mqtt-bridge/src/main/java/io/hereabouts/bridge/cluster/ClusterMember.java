@@ -83,9 +83,7 @@ public final class ClusterMember {
                     runtime.fence(reason);
                 }));
         ClusterMember member = new ClusterMember(runtime, lease, watch, predecessor.isEmpty());
-        if (member.isNew) {
-            runtime.own(member::leave);
-        }
+        runtime.own(member::leave);
         runtime.afterStart(() -> member.hasListened = true);
         runtime.watch(watch.health());
         runtime.checkReadiness(member::checkLease);
@@ -97,18 +95,8 @@ public final class ClusterMember {
     }
 
     /**
-     * Leaves the cluster in order when the edge is closed, after all features that are constructed from now on. Not to
-     * be called before an earlier run's state is recovered: resolvers clean up after an edge only while it has a lease.
-     */
-    public void leaveOnClose() {
-        if (!isNew) {
-            runtime.own(this::leave);
-        }
-    }
-
-    /**
-     * If sessions are persistent the lease stays, so that what comes for them is kept for {@code edge.expiry}. A new
-     * edge that never listened has no sessions, and leaves neither lease nor Kafka topic.
+     * While sessions depend on the edge the lease stays, so that what comes for them is kept for {@code edge.expiry}. A
+     * new edge that never listened has no sessions, and leaves neither lease nor Kafka topic.
      */
     private void leave() throws InterruptedException {
         // first: it would take the end of the lease for a loss
@@ -118,8 +106,7 @@ public final class ClusterMember {
             KafkaTopics.delete(runtime.config(), FLUSH_TIMEOUT);
         }
         long start = System.nanoTime();
-        if (runtime.await(runtime::isFlushed, FLUSH_TIMEOUT)
-                && (neverServed || !runtime.config().persistsSessions())) {
+        if (runtime.await(runtime::isFlushed, FLUSH_TIMEOUT) && (neverServed || runtime.isVacant())) {
             runtime.loop().execute(lease::end);
             var unused = runtime.await(lease::isStored, FLUSH_TIMEOUT.minusNanos(System.nanoTime() - start));
         }

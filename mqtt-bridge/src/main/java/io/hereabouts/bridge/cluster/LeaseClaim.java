@@ -111,7 +111,7 @@ final class LeaseClaim {
         if (log.await(() -> renewedSince(pingOffset) != null, PING_TIMEOUT)) {
             throw alreadyRunning(Objects.requireNonNull(renewedSince(pingOffset)));
         }
-        LOG.info("Taking over the lease of edge {}: its holder did not shut down and does not respond", edge);
+        LOG.info("Taking over the lease of edge {}: its holder does not respond", edge);
     }
 
     private EdgeRegistry.@Nullable Lease renewedSince(long pingOffset) {

@@ -29,10 +29,6 @@ public final class BridgedTopics {
         return new BridgedTopics(filters.stream().map(TopicFilter::parse).toList());
     }
 
-    public boolean isEmpty() {
-        return filters.isEmpty();
-    }
-
     /** Whether messages on this topic name are bridged. */
     public boolean matches(String topic) {
         for (TopicFilter filter : filters) {

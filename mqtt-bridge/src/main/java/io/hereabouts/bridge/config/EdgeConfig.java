@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,8 +31,13 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
 
     private static final int MIN_PACKET = 1 << 20;
 
-    /** Even with as many plain messages on top, HiveMQ accepts the sum as its own limit. */
-    private static final int MAX_QUEUE = 10_000_000;
+    /** A commit writes the whole queue of a session that has moved, about ten bytes for each copy. */
+    private static final int MAX_QUEUE = 1_000_000;
+
+    /** Half of the packet ids are the edge's. */
+    private static final int MAX_WINDOW = 16_384;
+
+    private static final Duration ADOPT_AFTER = Duration.ofMinutes(5);
 
     /** Leaves space for topic, properties and the delivery's own fields below Kafka's record limits. */
     private static final int MAX_PAYLOAD = 1_900_000;
@@ -42,16 +48,14 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
     /**
      * The broker, and what its clients may ask of it.
      *
-     * @param sessions directory in which the broker persists sessions; empty: in memory, where they end with the edge
+     * @param sessions directory in which the broker persists messages without entity; empty: in memory
      * @param maxPacket largest packet that a client may send, in bytes
-     * @param plainQueue plain messages that HiveMQ may queue for a client, besides the edge's deliveries
      * @param security empty: everybody may do everything
      */
     public record Mqtt(
             Listeners listeners,
             Optional<Path> sessions,
             int maxPacket,
-            int plainQueue,
             DescriptorLimits descriptors,
             Optional<SecuritySettings> security) {}
 
@@ -63,40 +67,36 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
      *     less
      * @param retry after which an unanswered interest or an unacknowledged record is sent again
      * @param heartbeat at which the edge renews its lease
-     * @param reconcile at which the subscriptions of broker and edge are reconciled
+     * @param reconcile at which interests that another process has withdrawn are requested again
+     * @param adoptAfter of silence of an edge, after which the others adopt its sessions
      */
     public record Timing(
             Duration publishTimeout,
             Duration subscribeTimeout,
             Duration retry,
             Duration heartbeat,
-            Duration reconcile) {}
+            Duration reconcile,
+            Duration adoptAfter) {}
 
     /**
      * The limits of the clients' queues. QoS 0 is counted apart from QoS 1 and 2.
      *
-     * @param window messages that a client may have at the broker at a time
-     * @param messages of QoS 1 and 2 that a client may have at the broker; only plain ones if sessions are in memory
-     * @param bytes that may wait for one client
-     * @param backpressureBytes of all clients that may wait for a broker with persistent sessions before the edge stops
-     *     reading from Kafka; and as many that are in memory only, before they are dropped
+     * @param window unacknowledged messages that a client is sent at most, whatever its Receive Maximum
+     * @param messages of QoS 1 and 2 that may wait for a client; the broker queues as many without entity
+     * @param bytes of QoS 0 that may wait for a client
+     * @param bufferBytes memory for the payloads that wait for all clients together; their queues have as much again
      * @param discardsOldest what a full queue drops: true for the oldest message, false for the new one
      * @param disconnectsSlow whether a client whose queue overflows is disconnected; messages are dropped in any case
      */
     public record Queues(
-            int window,
-            int messages,
-            long bytes,
-            long backpressureBytes,
-            boolean discardsOldest,
-            boolean disconnectsSlow) {}
+            int window, int messages, long bytes, long bufferBytes, boolean discardsOldest, boolean disconnectsSlow) {}
 
     /**
      * What clients may publish.
      *
      * @param maxPayload largest payload that goes to Kafka, in bytes
      * @param qos0Bytes of QoS 0 publications that may be in flight to Kafka
-     * @param retainedBytes memory for retained publications; retained messages of bridged topics have as much
+     * @param retainedBytes memory for retained publications
      * @param strictEntities whether a publication about an entity that the world does not have is refused
      */
     public record Publish(
@@ -111,7 +111,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             check(problems, Files.isReadable(s.file()), "security.file", s.file(), "a file that can be read");
         });
         between(problems, "mqtt.max-packet", mqtt.maxPacket(), MIN_PACKET, MAX_PACKET);
-        atLeast(problems, "plainQueue", mqtt.plainQueue(), 1);
+
         int descriptorBytes = mqtt.descriptors().maxBytes();
         check(
                 problems,
@@ -124,10 +124,10 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         positive(problems, "retry", timing.retry());
         positive(problems, "heartbeat", timing.heartbeat());
         positive(problems, "reconcile", timing.reconcile());
-        atLeast(problems, "window", queues.window(), 1);
+        between(problems, "window", queues.window(), 1, MAX_WINDOW);
         between(problems, "edge.queue-messages", queues.messages(), 1, MAX_QUEUE);
         atLeast(problems, "edge.queue-bytes", queues.bytes(), 0);
-        atLeast(problems, "edge.backpressure-bytes", queues.backpressureBytes(), 0);
+        atLeast(problems, "edge.buffer-bytes", queues.bufferBytes(), 0);
         between(problems, "edge.max-payload", publish.maxPayload(), 1, MAX_PAYLOAD);
         atLeast(problems, "qos0Bytes", publish.qos0Bytes(), 1);
         atLeast(problems, "edge.retained-bytes", publish.retainedBytes(), 0);
@@ -144,15 +144,9 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         return cluster.topics();
     }
 
-    /** Whether a session outlives the process of the edge. */
-    public boolean persistsSessions() {
+    /** Whether what the broker keeps of messages without entity outlives the process of the edge. */
+    public boolean isBrokerPersistent() {
         return mqtt.sessions().isPresent();
-    }
-
-    /** Messages that the broker must be able to queue for a client: the edge's deliveries and plain messages. */
-    public int queueLimit() {
-        return (persistsSessions() ? queues.messages() : Math.max(queues.messages(), queues.window()))
-                + mqtt.plainQueue();
     }
 
     /** Begins with the defaults, listening on any free port of localhost. */
@@ -163,7 +157,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
     /**
      * The configuration that these settings mean; what they do not name stays at its default.
      *
-     * @param sessions directory in which the broker persists sessions; empty: in memory
+     * @param sessions directory in which the broker persists messages without entity; empty: in memory
      * @throws InvalidSettingsException if there cannot be such Kafka topics or such limits
      * @throws IllegalArgumentException with everything else that is wrong
      */
@@ -178,9 +172,12 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
                 .security(security(settings))
                 .publishTimeout(settings.edge().publishTimeout())
                 .subscribeTimeout(settings.edge().subscribeTimeout())
+                // in time before a resolver removes the silent edge
+                .adoptAfter(Collections.min(
+                        List.of(ADOPT_AFTER, settings.edge().expiry().dividedBy(2))))
                 .queueMessages(settings.edge().queueMessages())
                 .queueBytes(settings.edge().queueBytes())
-                .backpressureBytes(settings.edge().backpressureBytes())
+                .bufferBytes(settings.edge().bufferBytes())
                 .discardOldest(settings.edge().queueStrategy() == StackSettings.QueueStrategy.DISCARD_OLDEST)
                 .disconnectSlow(settings.edge().slowClients() == StackSettings.SlowClients.DISCONNECT)
                 .maxPayload(settings.edge().maxPayload())
@@ -198,7 +195,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         return EdgeIds.of(settings, directory);
     }
 
-    /** The directory in which an edge with these settings persists sessions; empty if they are in memory. */
+    /** The directory in which an edge with these settings persists messages without entity, if it does. */
     public static Optional<Path> sessions(StackSettings settings) {
         return settings.mqtt().persistence() == StackSettings.Persistence.FILE
                 ? Optional.of(settings.data().resolve("mqtt"))
@@ -252,7 +249,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         private Listeners listeners = Listeners.tcp("localhost", 0);
         private Optional<Path> sessions = Optional.empty();
         private int maxPacket = 2 << 20;
-        private int plainQueue = 1_000;
+
         private DescriptorLimits descriptors = DescriptorLimits.DEFAULT;
         private Optional<SecuritySettings> security = Optional.empty();
         private Duration publishTimeout = Duration.ofSeconds(10);
@@ -260,10 +257,11 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         private Duration retry = Duration.ofSeconds(2);
         private Duration heartbeat = Duration.ofSeconds(10);
         private Duration reconcile = Duration.ofSeconds(25);
+        private Duration adoptAfter = ADOPT_AFTER;
         private int window = 1_000;
         private int queueMessages = 100_000;
         private long queueBytes = 64L << 20;
-        private long backpressureBytes = 256L << 20;
+        private long bufferBytes = 256L << 20;
         private boolean discardOldest;
         private boolean disconnectSlow;
         private int maxPayload = 1 << 20;
@@ -294,11 +292,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
 
         public Builder maxPacket(int value) {
             maxPacket = value;
-            return this;
-        }
-
-        public Builder plainQueue(int value) {
-            plainQueue = value;
             return this;
         }
 
@@ -337,6 +330,11 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return this;
         }
 
+        public Builder adoptAfter(Duration value) {
+            adoptAfter = value;
+            return this;
+        }
+
         public Builder window(int value) {
             window = value;
             return this;
@@ -352,8 +350,8 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return this;
         }
 
-        public Builder backpressureBytes(long value) {
-            backpressureBytes = value;
+        public Builder bufferBytes(long value) {
+            bufferBytes = value;
             return this;
         }
 
@@ -397,9 +395,9 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return new EdgeConfig(
                     edge,
                     cluster,
-                    new Mqtt(listeners, sessions, maxPacket, plainQueue, descriptors, security),
-                    new Timing(publishTimeout, subscribeTimeout, retry, heartbeat, reconcile),
-                    new Queues(window, queueMessages, queueBytes, backpressureBytes, discardOldest, disconnectSlow),
+                    new Mqtt(listeners, sessions, maxPacket, descriptors, security),
+                    new Timing(publishTimeout, subscribeTimeout, retry, heartbeat, reconcile, adoptAfter),
+                    new Queues(window, queueMessages, queueBytes, bufferBytes, discardOldest, disconnectSlow),
                     new Publish(maxPayload, qos0Bytes, retainedBytes, strictEntities, bridged));
         }
     }

@@ -1,198 +1,192 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.Applied;
+import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.avro.FilterPosition;
+import io.hereabouts.schemas.avro.NeighborhoodStatus;
+import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.kafka.ConsumerLag;
-import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
-import org.apache.kafka.common.KafkaException;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consumes what routers and resolvers send to this edge, or the messages that other edges bridge to it. With persistent
- * sessions it resumes at the checkpoint of the last run, and commits its own checkpoints; otherwise it starts at the
- * end, because earlier records have no recipient. It has one thread, which dispatches one batch at a time.
+ * Consumes what routers and resolvers send to this edge. Its thread decodes one batch while the edge's thread processes
+ * the one before. Where it resumes is recorded in the edge's checkpoint, not in a consumer group.
  */
 public final class DeliveryConsumer {
 
-    /** Deals with the records that are read; called on the reader's thread. */
-    public interface Records {
-        /** Takes records in order; returns when the next ones may come. */
-        BatchResult received(List<InboundRecord> records);
-
-        /** Receives the checkpoint of an earlier run, before anything is received. */
-        default void resume(ConsumerCheckpoint from) {}
-
-        /** Called with the offset at which the topic, if it has one partition, ends before anything is received. */
-        default void opened(long endOffset) {}
-
-        /** Records were deleted before they were read. */
-        void gap();
-
-        /** What {@link #received} has taken but neither the broker nor Kafka has stored yet. */
-        default UncommittedOffsets uncommitted() {
-            return UncommittedOffsets.NONE;
-        }
-
-        /** Nothing more is received; completes when all that is still being dispatched is stored. */
-        default CompletableFuture<Void> end() {
-            return CompletableFuture.completedFuture(null);
-        }
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryConsumer.class);
     private static final Duration POLL = Duration.ofMillis(500);
-
-    private final TopicReader reader;
-    private final KafkaConsumer<byte[], byte[]> consumer;
-    private final String topic;
-    private final Optional<CheckpointWriter> checkpoints;
-    private final Records records;
-
-    private CompletableFuture<Void> capacity = CompletableFuture.completedFuture(null);
-    private volatile long processed;
-
-    private DeliveryConsumer(
-            TopicReader reader, String topic, Optional<CheckpointWriter> checkpoints, Records records) {
-        this.reader = reader;
-        this.consumer = reader.consumer();
-        this.topic = topic;
-        this.checkpoints = checkpoints;
-        this.records = records;
-    }
-
-    /** Where reading begins, and whether progress is recorded. */
-    public enum Start {
-        /** At the end; progress is not recorded. */
-        END,
-        /** Where an earlier run stopped; at the end if there was none. */
-        CONTINUE,
-        /**
-         * Where an earlier run stopped; at the beginning if there was none, because there are sessions that may want
-         * what is there.
-         */
-        CONTINUE_OR_BEGINNING
-    }
+    private static final int BATCH_RECORDS = 500;
 
     /**
-     * Seeks to where reading begins, in all partitions of the topic. Reading begins when the broker listens, and ends
-     * before the broker stops.
+     * Where the records go, on the edge's thread.
      *
-     * @param part of the client id
-     * @param group Kafka consumer group under which checkpoints are committed
+     * @param interestsChanged run when interests may have become active
+     * @param capacity completes when the edge can take more
      */
-    public static DeliveryConsumer open(
-            EdgeRuntime runtime, String part, String topic, Start start, String group, Records records) {
-        Map<String, Object> settings = runtime.config().kafka().consumer(runtime.clientId(part));
+    public record Targets(
+            DeliveryDispatcher dispatcher,
+            Subscriptions subscriptions,
+            StatusTopics statuses,
+            Runnable interestsChanged,
+            Supplier<CompletableFuture<Void>> capacity) {}
+
+    private final EdgeRuntime runtime;
+    private final TopicReader reader;
+    private final TopicPartition partition;
+    private final DeliveryDispatcher.Start start;
+    private CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
+    private long submitted;
+
+    /**
+     * Seeks to the checkpoint; without one to the end, because earlier records have no recipient.
+     *
+     * @param checkpoint of the edge's last run
+     */
+    public DeliveryConsumer(EdgeRuntime runtime, Optional<LogPosition> checkpoint) {
+        EdgeId edge = runtime.config().edge();
+        Map<String, Object> settings = runtime.config().kafka().consumer(runtime.clientId("deliveries"));
         settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
-        settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 500);
-        if (start != Start.END) {
-            settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
-        }
-        // unfiltered, so that checkpoints pass probes, too
-        TopicReader reader = runtime.own(TopicReader.openUnfiltered(settings)).assign(topic);
-        Optional<CheckpointWriter> checkpoints = start == Start.END
-                ? Optional.empty()
-                : Optional.of(new CheckpointWriter(
-                        reader.consumer(), reader.consumer().assignment(), records::uncommitted));
-        boolean resumed = checkpoints.isPresent() && checkpoints.get().resume(records::resume);
-        if (!resumed && start != Start.CONTINUE_OR_BEGINNING) {
-            reader.seekToEnd();
-        }
-        checkpoints.ifPresent(CheckpointWriter::begin);
-        records.opened(Collections.max(reader.endOffsets().values()));
-        DeliveryConsumer opened = new DeliveryConsumer(reader, topic, checkpoints, records);
-        runtime.followAfterStart(new TopicFollower(reader, opened.task(runtime.metrics())));
-        return opened;
+        settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, BATCH_RECORDS);
+        this.runtime = runtime;
+        this.partition = new TopicPartition(runtime.config().topics().deliveries(edge), 0);
+        this.reader = runtime.own(TopicReader.open(settings)).assign(List.of(partition));
+        long end = Collections.max(reader.endOffsets().values());
+        LogPosition position = checkpoint.orElseGet(() -> new LogPosition(edge, end, new Watermarks()));
+        this.start = new DeliveryDispatcher.Start(position, position.offset() > end ? 0 : end);
+        this.submitted = position.offset();
+        reader.consumer().seek(partition, submitted);
+        runtime.gauge(
+                "hereabouts.edge.lag", () -> ConsumerLag.of(reader.consumer().metrics(), partition.topic()));
     }
 
-    private TopicFollower.Task task(EdgeMetrics metrics) {
-        return new TopicFollower.Task() {
-            @Override
-            public void poll() {
-                step();
-            }
-
-            @Override
-            public void onError(RuntimeException error) {
-                if (!(error instanceof KafkaException)) {
-                    metrics.ignored("failed_batch");
-                }
-            }
-
-            @Override
-            public void onStop(@Nullable Throwable cause) {
-                checkpoints.ifPresent(writer -> writer.end(records.end()));
-            }
-        };
+    /** Where it begins. */
+    public DeliveryDispatcher.Start start() {
+        return start;
     }
 
-    private void step() {
+    /** Consumes from when the broker listens until before it stops. */
+    public void follow(Targets targets) {
+        runtime.followAfterStart(new TopicFollower(reader, () -> poll(targets)));
+    }
+
+    private void poll(Targets to) throws InterruptedException {
         try {
-            if (!mayPoll()) {
-                return;
+            List<Object> batch = new ArrayList<>();
+            reader.poll(POLL).forEach(record -> decode(record, batch));
+            long next = reader.consumer().position(partition);
+            if (next != submitted) {
+                submit(next, to, () -> process(batch, next, to));
             }
-            List<ConsumerRecord<byte[], byte[]>> polled = reader.poll(POLL);
-            if (!polled.isEmpty()) {
-                List<InboundRecord> batch = new ArrayList<>(polled.size());
-                for (ConsumerRecord<byte[], byte[]> record : polled) {
-                    if (record.value() != null && record.key() != null) {
-                        batch.add(new InboundRecord(
-                                record.key(),
-                                record.value(),
-                                record.timestamp(),
-                                RerouteHeader.hopsIn(record.headers()),
-                                record.offset()));
-                    }
-                }
-                BatchResult result = records.received(batch);
-                capacity = result.capacity();
-                checkpoints.ifPresent(p -> p.dispatched(result));
-            }
-            processed = position();
-        } catch (OffsetOutOfRangeException | NoOffsetForPartitionException e) {
+        } catch (OffsetOutOfRangeException e) {
             LOG.warn("Deliveries were lost: {}", e.getMessage());
-            records.gap();
-            checkpoints.ifPresent(CheckpointWriter::gap);
-            consumer.seekToBeginning(e.partitions());
+            reader.seekToBeginning(List.of(partition));
+            long first = reader.consumer().position(partition);
+            submit(first, to, () -> to.dispatcher().gap(first));
         }
     }
 
-    /** Checkpoints are committed under backpressure, too. */
-    private boolean mayPoll() {
-        CheckpointWriter.await(capacity, POLL);
-        return checkpoints.map(p -> p.mayPoll(POLL)).orElse(true) && capacity.isDone();
+    private void submit(long next, Targets to, Runnable task) throws InterruptedException {
+        try {
+            lastBatch.get();
+        } catch (ExecutionException e) {
+            runtime.metrics().ignored("failed_batch");
+            LOG.error("Unexpected error while dispatching deliveries; continuing", e.getCause());
+        }
+        submitted = next;
+        lastBatch = CompletableFuture.runAsync(task, runtime.loop())
+                .thenComposeAsync(done -> to.capacity().get(), runtime.loop());
     }
 
-    private long position() {
-        return consumer.assignment().stream()
-                .mapToLong(consumer::position)
-                .min()
-                .orElse(0);
+    private void decode(ConsumerRecord<byte[], byte[]> record, List<Object> batch) {
+        try {
+            if (record.value() != null) {
+                SpecificRecord value = Framing.decode(record.value());
+                batch.add(value instanceof Delivery delivery ? Routed.of(partition, record, delivery) : value);
+            }
+        } catch (UndecodableException e) {
+            runtime.metrics().ignored("undecodable");
+            LOG.warn("Skipping the delivery at offset {}: {}", record.offset(), e.getMessage());
+        }
     }
 
-    /** Whether all records before this offset of the topic, which has one partition, have been processed. */
-    public boolean hasRead(long offset) {
-        return processed >= offset;
+    private void process(List<Object> batch, long next, Targets to) {
+        long now = runtime.now();
+        boolean answered = false;
+        for (Object record : batch) {
+            try {
+                if (record instanceof Routed routed) {
+                    to.dispatcher().dispatch(routed, now);
+                } else {
+                    answered = true;
+                    answer(record, to);
+                }
+            } catch (UndecodableException e) {
+                runtime.metrics().ignored("undecodable");
+                LOG.warn("Skipping a record before offset {}: {}", next, e.getMessage());
+            } catch (RuntimeException e) {
+                runtime.metrics().ignored("bug");
+                LOG.error("Unexpected error; skipping a record before offset {}", next, e);
+            }
+        }
+        to.dispatcher().dispatchedUpTo(next);
+        // a delivery of a new router activates interests, too
+        to.subscriptions().appliedMoved();
+        if (answered) {
+            to.interestsChanged().run();
+        }
     }
 
-    /** Records of the edge's topic that it has not read yet, as of the last fetch; NaN before the first. */
-    public double lag() {
-        return ConsumerLag.of(consumer.metrics(), topic);
+    private void answer(Object record, Targets to) throws UndecodableException {
+        if (record instanceof Applied applied) {
+            if (!to.subscriptions()
+                    .applied(
+                            applied.getGeneration(), applied.getPartition(), applied.getOwner(), applied.getOffset())) {
+                runtime.metrics().ignored("fenced_owner");
+            }
+        } else if (record instanceof Resolved resolved) {
+            to.statuses().resolved(resolved);
+            Map<Integer, Long> positions = new HashMap<>();
+            for (FilterPosition position : resolved.getPositions()) {
+                positions.merge(position.getPartition(), position.getOffset(), Math::max);
+            }
+            to.subscriptions()
+                    .resolved(
+                            resolved.getRequestId(),
+                            resolved.getGeneration(),
+                            ReasonCode.of(resolved.getReasonCode()),
+                            resolved.getReasonString(),
+                            positions);
+        } else if (record instanceof NeighborhoodStatus changed) {
+            to.statuses().changed(changed);
+        } else {
+            throw new UndecodableException(
+                    "unexpected record type for an edge: " + record.getClass().getSimpleName());
+        }
     }
 }

@@ -3,7 +3,7 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.schemas.avro.Publication;
 
 /** When a publication is no longer to be delivered. Stateless. */
-public final class Expiry {
+final class Expiry {
 
     private static final long LONGEST_SECONDS = 0xFFFF_FFFFL;
 
@@ -16,7 +16,7 @@ public final class Expiry {
      * @param appendedAt when Kafka appended it, milliseconds since 1970
      * @return milliseconds since 1970, or {@link Long#MAX_VALUE}
      */
-    public static long of(Publication publication, long appendedAt) {
+    static long of(Publication publication, long appendedAt) {
         Long seconds = publication.getMessageExpiryInterval();
         if (seconds == null) {
             return Long.MAX_VALUE;
@@ -26,7 +26,7 @@ public final class Expiry {
     }
 
     /** Whether it is too late to send a message. Never for one of QoS 2 that was sent before (MQTT 5.0 §4.3.3). */
-    public static boolean isTooLate(long expiresAt, int qos, boolean sentBefore, long now) {
+    static boolean isTooLate(long expiresAt, int qos, boolean sentBefore, long now) {
         return expiresAt <= now && !(qos == 2 && sentBefore);
     }
 
@@ -34,7 +34,7 @@ public final class Expiry {
      * The Message Expiry Interval of a message that is sent now: seconds, rounded up, at least 1. No more than MQTT can
      * express, even if the clock of the edge that took it was ahead.
      */
-    public static long interval(long expiresAt, long now) {
+    static long interval(long expiresAt, long now) {
         return Math.min(LONGEST_SECONDS, Math.max(1, (expiresAt - now + 999) / 1_000));
     }
 }

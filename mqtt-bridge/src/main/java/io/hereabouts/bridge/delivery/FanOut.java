@@ -6,15 +6,16 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RetainFlag;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the clients that get a publication, from the neighborhoods that it matched: one copy for each client, however
@@ -22,64 +23,64 @@ import java.util.function.Predicate;
  */
 public final class FanOut {
 
-    /**
-     * A publication, and what routers have matched it with.
-     *
-     * @param handles of the neighborhoods and groups
-     */
-    public record Matched(List<Long> handles, String entity, Publication publication) implements Constraint.Candidate {
-
-        /** Always: only subscriptions with one of the handles are tested, and for those a router has decided. */
+    /** Routers have decided on the neighborhood, since only subscriptions with one of their handles are tested. */
+    private record Matched(Publication publication) implements Constraint.Candidate {
         @Override
         public boolean isIn(NeighborhoodId neighborhood) {
             return true;
         }
     }
 
-    private static final Comparator<Subscription.Options> BY_STRENGTH =
-            Comparator.comparingInt(Subscription.Options::qos).thenComparing(Subscription.Options::retainAsPublished);
+    private static final Comparator<Subscription> BY_STRENGTH = Comparator.comparing(
+            Subscription::options,
+            Comparator.comparingInt(Subscription.Options::qos).thenComparing(Subscription.Options::retainAsPublished));
 
     private FanOut() {}
 
     /**
      * The copies, in no particular order. Of a group that shares a subscription, one member gets a copy, besides any
-     * other copy that it gets (MQTT 5.0 §4.8.2). {@link Rendezvous} chooses the member by the entity, among those that
-     * are connected if there are any.
+     * other copy that it gets (MQTT 5.0 §4.8.2). {@link Rendezvous} chooses the member by the entity, or by the
+     * publication if it has none, among those that are connected if there are any.
      *
+     * @param handles of the neighborhoods and groups that routers have matched
      * @param connected whether a client is connected
      */
-    public static List<Recipient> expand(SubscriptionTable table, Matched matched, Predicate<String> connected) {
-        Map<String, List<Subscription>> byClient = new LinkedHashMap<>();
+    public static List<Recipient> expand(
+            SubscriptionTable table, List<Long> handles, Message message, Predicate<String> connected) {
+        Publication publication = message.publication();
+        Matched matched = new Matched(publication);
+        List<Subscription> unshared = new ArrayList<>();
         List<Recipient> recipients = new ArrayList<>();
-        for (long handle : matched.handles()) {
+        for (long handle : handles) {
             List<Subscription> members = new ArrayList<>(0);
-            table.forEachMatching(handle, matched.publication().getTopic(), subscription -> {
-                if (!subscription.constraint().matches(matched)) {
-                    return;
-                }
-                if (subscription.isShared()) {
-                    members.add(subscription);
-                } else if (!isLocal(subscription, matched.publication())) {
-                    byClient.computeIfAbsent(subscription.client(), c -> new ArrayList<>(2))
-                            .add(subscription);
+            table.forEachMatching(handle, publication.getTopic(), subscription -> {
+                if (subscription.constraint().matches(matched) && !isLocal(subscription, publication)) {
+                    (subscription.isShared() ? members : unshared).add(subscription);
                 }
             });
-            chosen(members, matched.entity(), connected)
-                    .ifPresent(client -> recipients.add(recipient(
-                            client,
-                            ofClient(members, client),
-                            matched.publication().getQos())));
+            if (!members.isEmpty()) {
+                recipients.add(recipient(ofChosenMember(members, message, connected), publication.getQos()));
+            }
         }
-        byClient.forEach((client, subscriptions) -> recipients.add(
-                recipient(client, subscriptions, matched.publication().getQos())));
+        Map<String, List<Subscription>> overlapping = new LinkedHashMap<>();
+        for (Subscription subscription : unshared) {
+            if (unshared.size() == 1 || table.countOf(subscription.client()) == 1) {
+                recipients.add(recipient(subscription, publication.getQos(), retain(subscription)));
+            } else {
+                overlapping
+                        .computeIfAbsent(subscription.client(), client -> new ArrayList<>(2))
+                        .add(subscription);
+            }
+        }
+        overlapping.values().forEach(ofClient -> recipients.add(recipient(ofClient, publication.getQos())));
         return recipients;
     }
 
-    /** The recipient of a publication for one subscription alone; empty if No Local excludes it. */
-    public static Optional<Recipient> to(Subscription subscription, Publication publication) {
+    /** The recipient of a retained publication; empty if No Local excludes it. */
+    public static Optional<Recipient> retained(Subscription subscription, Publication publication) {
         return isLocal(subscription, publication)
                 ? Optional.empty()
-                : Optional.of(recipient(subscription.client(), List.of(subscription), publication.getQos()));
+                : Optional.of(recipient(subscription, publication.getQos(), RetainFlag.RETAINED));
     }
 
     /** Whether No Local applies (MQTT 5.0 §3.8.3.1); never to a publication that did not come over MQTT. */
@@ -89,33 +90,48 @@ public final class FanOut {
                 && subscription.client().equals(publication.getPublisher());
     }
 
-    private static Optional<String> chosen(List<Subscription> members, String entity, Predicate<String> connected) {
-        if (members.isEmpty()) {
-            return Optional.empty();
-        }
-        Set<String> clients = new LinkedHashSet<>();
-        members.forEach(member -> clients.add(member.client()));
-        return Optional.ofNullable(Rendezvous.choose(clients, Rendezvous.hash(entity), Rendezvous::hash, connected));
+    private static List<Subscription> ofChosenMember(
+            List<Subscription> members, Message message, Predicate<String> connected) {
+        String key = message.hasEntity() ? message.key() : message.publication().getPublicationId();
+        List<String> clients = members.stream().map(Subscription::client).toList();
+        String chosen = Rendezvous.choose(clients, Rendezvous.hash(key), Rendezvous::hash, connected);
+        return members.stream().filter(member -> member.client().equals(chosen)).toList();
     }
 
-    private static List<Subscription> ofClient(List<Subscription> members, String client) {
-        return members.stream().filter(member -> member.client().equals(client)).toList();
+    private static Recipient recipient(Subscription subscription, int publishedQos, RetainFlag retain) {
+        Integer identifier = subscription.options().identifier();
+        return new Recipient(
+                subscription.client(),
+                Math.min(publishedQos, subscription.options().qos()),
+                subscription.name().map(List::of).orElse(List.of()),
+                identifier == null ? List.of() : List.of(identifier),
+                retain,
+                subscription.isShared() ? subscription.group() : null);
     }
 
-    private static Recipient recipient(String client, List<Subscription> subscriptions, int publishedQos) {
-        Subscription via = subscriptions.get(0);
-        List<String> ids = new ArrayList<>(subscriptions.size());
-        List<Integer> identifiers = new ArrayList<>(subscriptions.size());
-        for (Subscription subscription : subscriptions) {
-            if (BY_STRENGTH.compare(subscription.options(), via.options()) > 0) {
-                via = subscription;
-            }
-            subscription.name().filter(name -> !ids.contains(name)).ifPresent(ids::add);
-            Integer identifier = subscription.options().identifier();
-            if (identifier != null && !identifiers.contains(identifier)) {
-                identifiers.add(identifier);
-            }
+    /** The strongest of a client's subscriptions decides on QoS and RETAIN. */
+    private static Recipient recipient(List<Subscription> subscriptions, int publishedQos) {
+        Subscription strongest = Collections.max(subscriptions, BY_STRENGTH);
+        Recipient one = recipient(strongest, publishedQos, retain(strongest));
+        if (subscriptions.size() == 1) {
+            return one;
         }
-        return new Recipient(client, Math.min(publishedQos, via.options().qos()), ids, identifiers, via);
+        return new Recipient(
+                one.client(),
+                one.qos(),
+                subscriptions.stream()
+                        .flatMap(each -> each.name().stream())
+                        .distinct()
+                        .toList(),
+                subscriptions.stream()
+                        .flatMap(each -> Stream.ofNullable(each.options().identifier()))
+                        .distinct()
+                        .toList(),
+                one.retain(),
+                one.group());
+    }
+
+    private static RetainFlag retain(Subscription subscription) {
+        return subscription.options().retainAsPublished() ? RetainFlag.AS_PUBLISHED : RetainFlag.CLEARED;
     }
 }

@@ -9,16 +9,16 @@ final class LastDrops {
     private static final long MAX_BYTES = 2L << 20;
     private static final int DROP_BYTES = 150;
 
-    private final LruCache<String, Deliveries.Drop> drops =
+    private final LruCache<String, Outboxes.Drop> drops =
             new LruCache<>(MAX_BYTES, (client, drop) -> DROP_BYTES + 2 * client.length());
 
     /** Something for the client was dropped. */
-    public void dropped(String client, Deliveries.Drop drop) {
+    public void dropped(String client, Outboxes.Drop drop) {
         drops.put(client, drop);
     }
 
     /** The last for this client. */
-    public Optional<Deliveries.Drop> of(String client) {
+    public Optional<Outboxes.Drop> of(String client) {
         return Optional.ofNullable(drops.get(client));
     }
 }

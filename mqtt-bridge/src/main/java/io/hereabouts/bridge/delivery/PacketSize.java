@@ -1,14 +1,15 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.avro.UserProperty;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The size of the PUBLISH that delivers a copy to its client (MQTT 5.0 §2.1.4, §3.3). Stateless. */
+/** The size of a PUBLISH (MQTT 5.0 §2.1.4, §3.3). Stateless. */
 final class PacketSize {
+
+    /** MQTT's limit: a client with this Maximum Packet Size takes anything. */
+    static final long MAX = 268_435_460L;
 
     /** What a packet or a property begins with. */
     private static final int TYPE = 1;
@@ -18,44 +19,30 @@ final class PacketSize {
 
     private PacketSize() {}
 
-    static long of(OutboundPublish message, UserPropertyNames names) {
-        Publication publication = message.publication();
-        long properties = ofPublisher(publication) + ofEdge(message, names);
+    static long of(Outbound.Publish packet) {
+        Publication publication = packet.message().publication();
+        long properties = properties(packet);
         long remaining = text(publication.getTopic())
-                + (message.recipient().qos() == 0 ? 0 : PACKET_ID)
+                + (packet.recipient().qos() == 0 ? 0 : PACKET_ID)
                 + varint(properties)
                 + properties
                 + publication.getPayload().remaining();
         return TYPE + varint(remaining) + remaining;
     }
 
-    private static long ofPublisher(Publication publication) {
+    private static long properties(Outbound.Publish packet) {
+        Publication publication = packet.message().publication();
         ByteBuffer correlation = publication.getCorrelationData();
-        long bytes = property(publication.getContentType())
-                + property(publication.getResponseTopic())
-                + (correlation == null ? 0 : TYPE + LENGTH + correlation.remaining())
-                + (publication.getPayloadFormatIndicator() == null ? 0 : TYPE + Byte.BYTES);
-        for (UserProperty each : publication.getUserProperties()) {
-            bytes += userProperty(each.getName(), each.getValue());
-        }
-        return bytes;
-    }
-
-    private static long ofEdge(OutboundPublish message, UserPropertyNames names) {
-        long bytes = userProperty(names.entity(), message.entity())
-                + userProperty(names.publicationId(), message.publication().getPublicationId())
-                + (message.expiresAt() == Long.MAX_VALUE ? 0 : TYPE + Integer.BYTES);
-        for (String id : message.recipient().neighborhoodIds()) {
-            bytes += userProperty(names.neighborhoodId(), id);
-        }
-        for (int identifier : message.recipient().subscriptionIdentifiers()) {
-            bytes += TYPE + varint(identifier);
-        }
-        return bytes;
-    }
-
-    private static long userProperty(String name, String value) {
-        return TYPE + text(name) + text(value);
+        long[] bytes = {
+            property(publication.getContentType())
+                    + property(publication.getResponseTopic())
+                    + (correlation == null ? 0 : TYPE + LENGTH + correlation.remaining())
+                    + (publication.getPayloadFormatIndicator() == null ? 0 : TYPE + Byte.BYTES)
+                    + (packet.expiresAt() == Long.MAX_VALUE ? 0 : TYPE + Integer.BYTES)
+        };
+        packet.forEachUserProperty((name, value) -> bytes[0] += TYPE + text(name) + text(value));
+        packet.recipient().subscriptionIdentifiers().forEach(identifier -> bytes[0] += TYPE + varint(identifier));
+        return bytes[0];
     }
 
     private static long property(@Nullable String value) {
@@ -63,7 +50,11 @@ final class PacketSize {
     }
 
     private static long text(String text) {
-        return (long) LENGTH + text.getBytes(StandardCharsets.UTF_8).length;
+        return (long) LENGTH + utf8(text);
+    }
+
+    static int utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
     private static int varint(long value) {

@@ -1,7 +1,9 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.model.interest.Group;
+import io.hereabouts.schemas.avro.RetainFlag;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one client gets of one publication.
@@ -9,14 +11,19 @@ import java.util.List;
  * @param qos the lower of the publication's and the highest of the matching subscriptions'
  * @param neighborhoodIds of the matching subscriptions, as the client named them
  * @param subscriptionIdentifiers of the matching subscriptions
- * @param via the matching subscription with the highest QoS, by which the broker is to deliver; of several, one with
- *     Retain As Published
+ * @param retain {@code RETAINED} if the client gets it because it was retained (MQTT 5.0 §3.3.1.3)
+ * @param group null unless the client gets it as a member of a shared subscription
  */
 public record Recipient(
-        String client, int qos, List<String> neighborhoodIds, List<Integer> subscriptionIdentifiers, Subscription via) {
+        String client,
+        int qos,
+        List<String> neighborhoodIds,
+        List<Integer> subscriptionIdentifiers,
+        RetainFlag retain,
+        @Nullable Group group) {
 
-    public Recipient {
-        neighborhoodIds = List.copyOf(neighborhoodIds);
-        subscriptionIdentifiers = List.copyOf(subscriptionIdentifiers);
+    /** Whether the session's subscriptions and the deliveries alone say that it gets the publication. */
+    boolean isReproducible() {
+        return group == null && retain != RetainFlag.RETAINED;
     }
 }

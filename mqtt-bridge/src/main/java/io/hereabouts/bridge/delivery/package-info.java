@@ -1,4 +1,4 @@
-/** From the edge's Kafka topic to the broker: deduplication, fan-out, backpressure, checkpoints. */
+/** From the edge's Kafka topic to the clients: deduplication, fan-out, outboxes, catching up. */
 @NullMarked
 package io.hereabouts.bridge.delivery;
 

@@ -86,9 +86,8 @@ public final class ClientLookup implements Lookup {
                 .put("qos", s.subscription().options().qos())
                 .put("waitingFor", s.waitingFor()));
         json.putObject("deliveries")
-                .put("withBroker", report.backlog().inBroker())
-                .put("waiting", report.backlog().waiting())
-                .put("waitingBytes", report.backlog().waitingBytes());
+                .put("inFlight", report.backlog().inFlight())
+                .put("waiting", report.backlog().waiting());
         report.lastDrop().ifPresent(drop -> json.putObject("lastDrop")
                 .put("reason", drop.reason().tag())
                 .put("qos", drop.qos())

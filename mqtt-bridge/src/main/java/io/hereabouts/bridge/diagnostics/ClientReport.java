@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.diagnostics;
 
 import io.hereabouts.bridge.delivery.Backlog;
-import io.hereabouts.bridge.delivery.Deliveries;
+import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.subscription.Subscription;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ public record ClientReport(
         boolean connected,
         List<Served> subscriptions,
         Backlog backlog,
-        Optional<Deliveries.Drop> lastDrop) {
+        Optional<Outboxes.Drop> lastDrop) {
 
     /**
      * One of its subscriptions.

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.diagnostics;
 
-import io.hereabouts.bridge.delivery.Deliveries;
+import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.runtime.SessionTable;
@@ -17,13 +17,13 @@ public final class ClientReports {
     private final EdgeLoop loop;
     private final SessionTable sessions;
     private final Subscriptions subscriptions;
-    private final Deliveries deliveries;
+    private final Outboxes outboxes;
 
-    public ClientReports(EdgeLoop loop, SessionTable sessions, Subscriptions subscriptions, Deliveries deliveries) {
+    public ClientReports(EdgeLoop loop, SessionTable sessions, Subscriptions subscriptions, Outboxes outboxes) {
         this.loop = loop;
         this.sessions = sessions;
         this.subscriptions = subscriptions;
-        this.deliveries = deliveries;
+        this.outboxes = outboxes;
     }
 
     /**
@@ -43,6 +43,6 @@ public final class ClientReports {
         return served.isEmpty() && !connected
                 ? Optional.empty()
                 : Optional.of(new ClientReport(
-                        client, connected, served, deliveries.queues().backlog(client), deliveries.lastDrop(client)));
+                        client, connected, served, outboxes.backlog(client), outboxes.lastDrop(client)));
     }
 }

@@ -1,15 +1,15 @@
 package io.hereabouts.bridge.diagnostics;
 
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.share.Rendezvous;
-import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.Slice;
-import io.hereabouts.schemas.avro.Subscription;
 import io.hereabouts.schemas.kafka.EdgeRegistry;
 import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
 import io.hereabouts.schemas.kafka.EdgesLog;
@@ -17,6 +17,8 @@ import io.hereabouts.schemas.kafka.GenerationsTopic;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.kafka.StoredClaim;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.Framing;
@@ -29,13 +31,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -134,14 +136,22 @@ public final class Explanation {
     }
 
     private List<Path> explain(String client) throws InterruptedException, ExecutionException {
-        Map<String, Subscription> subscriptions = subscriptionsOf(client);
-        if (subscriptions.isEmpty()) {
+        SessionRegistry sessions = SessionRegistry.read(kafka, topics, client::equals);
+        StoredClaim owner = sessions.owner(client).orElse(null);
+        List<Subscription> subscriptions = owner == null
+                ? List.of()
+                : SubscriptionCodec.decode(owner).stream()
+                        .filter(Subscription::isRouted)
+                        .sorted(Comparator.comparing(SubscriptionCodec::part))
+                        .toList();
+        if (owner == null || subscriptions.isEmpty()) {
             return List.of();
         }
+        EdgeId edge = EdgeId.of(owner.edge());
         Set<String> keys = new HashSet<>();
         Set<NeighborhoodId> shared = new HashSet<>();
-        for (Subscription subscription : subscriptions.values()) {
-            Interest interest = interestOf(subscription);
+        for (Subscription subscription : subscriptions) {
+            Interest interest = subscription.interest(edge);
             Stream.of(Keys.interest(interest), Keys.filterInterest(interest), Keys.slice(interest.neighborhood()))
                     .forEach(key -> keys.add(text(key)));
             if (interest.isShared()) {
@@ -163,9 +173,9 @@ public final class Explanation {
                                         .isPresent()));
         Router router = router();
         List<Path> paths = new ArrayList<>();
-        for (Subscription subscription : subscriptions.values()) {
+        for (Subscription subscription : subscriptions) {
             List<Step> steps = new ArrayList<>();
-            Interest interest = interestOf(subscription);
+            Interest interest = subscription.interest(edge);
             matches(interest.topicFilter()).ifPresent(steps::add);
             steps.add(lease(interest.edge(), edges));
             steps.add(
@@ -184,25 +194,14 @@ public final class Explanation {
                 steps.add(chosen(interest, applicable.values(), edges));
             }
             steps.add(router.routes());
-            paths.add(new Path(name(subscription), steps));
+            paths.add(new Path(name(subscription, edge), steps));
         }
         return paths;
     }
 
-    private static Interest interestOf(Subscription subscription) {
-        SubscribedFilter filter = SubscribedFilter.parse(subscription.getTopicFilter());
-        return new Interest(
-                NeighborhoodId.of(subscription.getNeighborhood()),
-                filter.topicFilter(),
-                filter.share(),
-                EdgeId.of(subscription.getEdge()));
-    }
-
-    private static String name(Subscription subscription) {
-        String what = subscription.getNeighborhoodId().isEmpty()
-                ? "without neighborhood"
-                : "neighborhood " + subscription.getNeighborhoodId();
-        return subscription.getTopicFilter() + ", " + what + ", on edge " + subscription.getEdge();
+    private static String name(Subscription subscription, EdgeId edge) {
+        String what = subscription.name().map(name -> "neighborhood " + name).orElse("without neighborhood");
+        return subscription.filter().text() + ", " + what + ", on edge " + edge;
     }
 
     private Optional<Step> matches(TopicFilter filter) {
@@ -307,24 +306,6 @@ public final class Explanation {
             log.readToEnd();
             return log.registry();
         }
-    }
-
-    private Map<String, Subscription> subscriptionsOf(String client) {
-        Map<String, Subscription> subscriptions = new TreeMap<>();
-        TopicReader.readAll(kafka, topics.subscriptions(), record -> {
-            try {
-                Subscription row = record.value() == null ? null : Framing.decode(record.value(), Subscription.class);
-                if (row == null) {
-                    subscriptions.remove(text(record.key()));
-                } else if (row.getClient().equals(client)) {
-                    subscriptions.put(text(record.key()), row);
-                }
-            } catch (UndecodableException e) {
-                // no edge can read it either
-                subscriptions.remove(text(record.key()));
-            }
-        });
-        return subscriptions;
     }
 
     /** Keeps the latest record of some keys only: an edge lacks the memory for all that a large system holds. */

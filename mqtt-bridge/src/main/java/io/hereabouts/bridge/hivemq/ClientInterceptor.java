@@ -1,11 +1,10 @@
 package io.hereabouts.bridge.hivemq;
 
 import com.hivemq.extension.sdk.api.client.ClientContext;
-import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 
 /** Intercepts one kind of packet on every connection. Thread-safe. */
 interface ClientInterceptor {
 
-    /** Adds its interceptors and handlers to a connection that has been authenticated. */
-    void install(Connection connection, ClientContext context, ClientPipeline pipeline);
+    /** Adds its interceptors to a connection that has been authenticated. */
+    void install(Connection connection, ClientContext context);
 }

@@ -5,17 +5,18 @@ import com.hivemq.extension.sdk.api.async.TimeoutFallback;
 import com.hivemq.extension.sdk.api.auth.parameter.SimpleAuthInput;
 import com.hivemq.extension.sdk.api.auth.parameter.SimpleAuthOutput;
 import com.hivemq.extension.sdk.api.client.parameter.ClientTlsInformation;
-import com.hivemq.extension.sdk.api.interceptor.connack.parameter.ConnackOutboundOutput;
 import com.hivemq.extension.sdk.api.packets.connect.ConnackReasonCode;
 import com.hivemq.extension.sdk.api.packets.connect.ConnectPacket;
+import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
+import io.hereabouts.bridge.hivemq.internal.ReasonCodes;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.security.AccessControl;
 import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.bridge.security.AuthenticationResult;
-import io.hereabouts.bridge.security.ClientIdOwners;
 import io.hereabouts.bridge.security.Credentials;
+import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.nio.ByteBuffer;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
@@ -39,36 +39,29 @@ import javax.naming.ldap.Rdn;
 final class ConnectAuthenticator {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration SWEEP = Duration.ofSeconds(30);
 
     private final EdgeRuntime runtime;
     private final Audit audit;
-    private final HiveMqBroker broker;
+
     private final AccessControl access;
     private final WillInterceptor wills;
-    private final PersistentSessionGuard persistentSessions;
-    private final ClientIdOwners owners = new ClientIdOwners();
+
+    private final Security security;
+    private final Sessions sessions;
 
     ConnectAuthenticator(
-            EdgeRuntime runtime,
-            HiveMqBroker broker,
-            AccessControl access,
-            Audit audit,
-            WillInterceptor wills,
-            Sessions sessions) {
-        this.persistentSessions =
-                new PersistentSessionGuard(runtime.config().persistsSessions(), sessions, broker, access);
-        this.wills = wills;
+            EdgeRuntime runtime, Security security, AccessControl access, WillInterceptor wills, Sessions sessions) {
         this.runtime = runtime;
-        this.audit = audit;
-        this.broker = broker;
+        this.security = security;
+        this.audit = security.audit();
         this.access = access;
+        this.wills = wills;
+        this.sessions = sessions;
     }
 
     /** @param connections the open connections at any time, which are checked again when the security file changes */
     void start(Supplier<List<Connection>> connections) {
         access.onChange(() -> connections.get().forEach(this::changed));
-        access.every(SWEEP, this::sweep);
     }
 
     void decide(Connection connection, SimpleAuthInput input, SimpleAuthOutput output) {
@@ -91,7 +84,7 @@ final class ConnectAuthenticator {
                 connect.getUserName(),
                 connect.getPassword().map(ConnectAuthenticator::bytes));
         Async<SimpleAuthOutput> held = output.async(
-                TIMEOUT.plus(wills.storeTimeout(connection)),
+                TIMEOUT,
                 TimeoutFallback.FAILURE,
                 ConnackReasonCode.SERVER_BUSY,
                 "the credentials were not checked in time, try again later");
@@ -116,7 +109,7 @@ final class ConnectAuthenticator {
                     .map(refusedWill -> new AuthenticationResult.Denied(
                             refusedWill.metricTag(), refusedWill.code(), refusedWill.reason(), refusedWill.reason()));
             if (will.isEmpty()) {
-                storeWill(connection, admitted, held);
+                admitUnlessOwned(connection, admitted, held);
                 return;
             }
             refuse(connection, will.get(), held.getOutput());
@@ -127,109 +120,46 @@ final class ConnectAuthenticator {
         held.resume();
     }
 
-    private void storeWill(
+    /** Before HiveMQ disconnects the owner. The order of the claims in Kafka has the last word. */
+    private void admitUnlessOwned(
             Connection connection, AuthenticationResult.Admitted admitted, Async<SimpleAuthOutput> held) {
-        var unused = wills.store(connection).thenAccept(refused -> {
-            if (refused.isEmpty()) {
-                claim(connection, admitted, held);
-            } else {
-                wills.refuse(refused.get(), held.getOutput());
-                held.resume();
-            }
-        });
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-    private void claim(Connection connection, AuthenticationResult.Admitted admitted, Async<SimpleAuthOutput> held) {
-        Optional<ClientIdOwners.Owner> owner = owners.of(connection.client);
-        mayClaim(connection.client, owner, admitted).whenComplete((may, failure) -> {
-            if (failure != null || !may) {
-                refuse(
-                        connection,
-                        new AuthenticationResult.Denied(
-                                "takeover",
-                                ReasonCode.NOT_AUTHORIZED,
-                                "the client id belongs to another user",
-                                failure == null ? "the client id belongs to another user" : failure.toString()),
-                        held.getOutput());
-                held.resume();
-            } else if (take(connection, owner, admitted)) {
-                held.getOutput().authenticateSuccessfully();
-                held.resume();
-            } else if (connection.isClosed()) {
-                held.resume();
-            } else {
-                // another one was quicker
-                claim(connection, admitted, held);
-            }
-        });
-    }
-
-    private CompletionStage<Boolean> mayClaim(
-            String client, Optional<ClientIdOwners.Owner> owner, AuthenticationResult.Admitted admitted) {
-        if (owner.isEmpty()) {
-            return persistentSessions.mayClaim(client, admitted);
-        }
-        boolean same =
-                owner.map(o -> o.user().equals(admitted.admission().user())).orElse(true);
-        if (same && owner.map(o -> o.acl().equals(admitted.acl())).orElse(true)) {
-            return CompletableFuture.completedStage(true);
-        }
-        CompletionStage<Boolean> exists =
-                owner.map(ClientIdOwners.Owner::connected).orElse(false)
-                        ? CompletableFuture.completedStage(true)
-                        : broker.hasSession(client);
-        return exists.thenCompose(present -> {
-            if (!present) {
-                return CompletableFuture.completedStage(true);
-            }
-            return !same && access.isSameUserOnly()
-                    ? CompletableFuture.completedStage(false)
-                    : broker.endSession(client).thenApply(ended -> true);
-        });
-    }
-
-    /** A new session has begun, and the CONNACK is about to be sent. */
-    void onNewSession(Connection connection, ConnackOutboundOutput output) {
-        persistentSessions.onNewSession(connection, output);
-    }
-
-    private boolean take(
-            Connection connection, Optional<ClientIdOwners.Owner> owner, AuthenticationResult.Admitted admitted) {
-        Admission admission = admitted.admission();
-        if (!connection.admit(
-                admission,
-                admitted.acl(),
-                () -> owners.claim(
-                        connection.client,
-                        owner,
-                        new ClientIdOwners.Owner(admission.user(), admitted.acl(), connection.number, true)))) {
-            return false;
-        }
-        admission
-                .expires()
-                .ifPresent(when -> connection.onClose(access.at(when, () -> {
-                    if (isCurrent(connection)) {
-                        runtime.metrics().refused("connection", "expired");
-                        connection.denied(audit, "connection", "expired", "the token has expired");
-                        var unused = broker.disconnect(
-                                connection.client, ReasonCode.MAXIMUM_CONNECT_TIME, "the token has expired");
+        var unused = security.owner(admitted.admission().user())
+                .map(user -> sessions.belongsToAnother(connection.client, user))
+                .orElseGet(() -> CompletableFuture.completedFuture(false))
+                .thenAccept(owned -> {
+                    if (owned) {
+                        String why = "the client id belongs to another user";
+                        refuse(
+                                connection,
+                                new AuthenticationResult.Denied("takeover", ReasonCode.NOT_AUTHORIZED, why, why),
+                                held.getOutput());
+                    } else {
+                        connection.admit(admitted.admission(), admitted.acl());
+                        held.getOutput().authenticateSuccessfully();
                     }
-                })));
+                    held.resume();
+                });
+    }
+
+    /** HiveMQ has accepted the connection: from now on it is disconnected when it is not admitted any more. */
+    void watch(Connection connection) {
+        connection
+                .admission()
+                .flatMap(Admission::expires)
+                .ifPresent(when -> connection.onClose(
+                        access.at(when, () -> connection.pipeline().ifPresent(pipeline -> {
+                            runtime.metrics().refused("connection", "expired");
+                            connection.denied(audit, "connection", "expired", "the token has expired");
+                            pipeline.disconnect(ReasonCode.MAXIMUM_CONNECT_TIME, "the token has expired");
+                        }))));
         // the file may have changed while the check was under way
         changed(connection);
-        return true;
-    }
-
-    private boolean isCurrent(Connection connection) {
-        return owners.of(connection.client)
-                .filter(owner -> owner.connected() && owner.connection() == connection.number)
-                .isPresent();
     }
 
     private void changed(Connection connection) {
         Optional<Admission> admission = connection.admission();
-        if (admission.isEmpty() || !isCurrent(connection)) {
+        Optional<ClientPipeline> pipeline = connection.pipeline();
+        if (admission.isEmpty() || pipeline.isEmpty()) {
             return;
         }
         Optional<Acl> now = access.reauthorize(admission.get());
@@ -241,24 +171,7 @@ final class ConnectAuthenticator {
         runtime.metrics().refused("connection", now.isEmpty() ? "not_admitted" : "acl_changed");
         connection.denied(
                 audit, "connection", now.isEmpty() ? "not_admitted" : "acl_changed", "the security file has changed");
-        var unused = broker.endSession(connection.client, code, text);
-    }
-
-    void disconnected(Connection connection, boolean sessionEnds) {
-        connection.close();
-        owners.disconnected(connection.client, connection.number, sessionEnds);
-    }
-
-    /** Forgets the owners of sessions that have ended, which HiveMQ does not report. */
-    private void sweep() {
-        for (String client : owners.offline()) {
-            Optional<ClientIdOwners.Owner> owner = owners.of(client);
-            var unused = broker.hasSession(client).thenAccept(present -> {
-                if (!present) {
-                    owner.filter(o -> !o.connected()).ifPresent(o -> owners.forget(client, o));
-                }
-            });
-        }
+        pipeline.get().endSession(code, text, /* discardsWill= */ false);
     }
 
     private void refuse(Connection connection, AuthenticationResult.Denied denied, SimpleAuthOutput output) {
@@ -292,17 +205,5 @@ final class ConnectAuthenticator {
         } catch (InvalidNameException e) {
             return "";
         }
-    }
-
-    /**
-     * The user that the client id belongs to, an empty name for all anonymous clients; empty if anybody may take it.
-     */
-    Optional<String> owner(Connection connection) {
-        return access.isSameUserOnly()
-                ? Optional.of(connection
-                        .admission()
-                        .flatMap(admission -> admission.user())
-                        .orElse(""))
-                : Optional.empty();
     }
 }

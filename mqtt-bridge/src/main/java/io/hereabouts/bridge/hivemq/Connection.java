@@ -2,14 +2,12 @@ package io.hereabouts.bridge.hivemq;
 
 import com.hivemq.extension.sdk.api.auth.SubscriptionAuthorizer;
 import com.hivemq.extension.sdk.api.packets.connect.ConnectPacket;
+import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Audit;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One network connection of a client, from CONNECT on: what several interceptors need to know of it. Thread-safe. */
@@ -19,6 +17,11 @@ final class Connection {
     final String client;
     final int keepAliveSeconds;
     final long maxPacketBytes;
+    final boolean cleanStart;
+
+    /** Whether HiveMQ has a will for it that is published only after a delay. */
+    final boolean hasDelayedPlainWill;
+
     /** What is to be published when it is lost. */
     final RequestedWill will;
 
@@ -28,12 +31,8 @@ final class Connection {
     /** The user name of the CONNECT, which proves nothing. */
     private final String userName;
 
-    /** How long the session outlives the connection; a DISCONNECT may change what the CONNECT said. */
-    private volatile long sessionExpirySeconds;
-
-    private @Nullable CompletableFuture<Optional<RefusedWill>> storedWill;
+    private @Nullable ClientPipeline pipeline;
     private @Nullable Permissions permissions;
-    private boolean willDiscarded;
 
     private @Nullable SubscriptionAuthorizer authorizer;
     private @Nullable Admission admission;
@@ -49,36 +48,10 @@ final class Connection {
         this.client = client;
         this.keepAliveSeconds = connect.getKeepAlive();
         this.maxPacketBytes = connect.getMaximumPacketSize();
-        this.sessionExpirySeconds = connect.getSessionExpiryInterval();
-    }
-
-    /** Sets how long the session outlives the connection. */
-    void sessionExpirySeconds(long seconds) {
-        sessionExpirySeconds = seconds;
-    }
-
-    long sessionExpirySeconds() {
-        return sessionExpirySeconds;
-    }
-
-    /** The result of storing the will in Kafka, which is begun once: why the will is refused, or empty. */
-    synchronized CompletableFuture<Optional<RefusedWill>> storedWill(
-            Supplier<CompletableFuture<Optional<RefusedWill>>> begin) {
-        CompletableFuture<Optional<RefusedWill>> begun = storedWill;
-        if (begun == null) {
-            begun = begin.get();
-            storedWill = begun;
-        }
-        return begun;
-    }
-
-    /** The will is not published, however the connection ends. */
-    synchronized void discardWill() {
-        willDiscarded = true;
-    }
-
-    synchronized boolean isWillDiscarded() {
-        return willDiscarded;
+        this.cleanStart = connect.getCleanStart();
+        this.hasDelayedPlainWill = connect.getWillPublish()
+                .filter(plain -> plain.getWillDelay() > 0)
+                .isPresent();
     }
 
     /** Sets what another security extension allows the client, which is known when the client has been admitted. */
@@ -101,17 +74,20 @@ final class Connection {
         audit.denied(packet, client, user(), address, reason, detail);
     }
 
-    /**
-     * Records the client's admission and ACL, if the connection is still open and {@code first} succeeds; else returns
-     * false.
-     */
-    synchronized boolean admit(Admission admitted, Acl granted, BooleanSupplier first) {
-        if (closed || !first.getAsBoolean()) {
-            return false;
-        }
+    /** Records the client's admission and ACL. */
+    synchronized void admit(Admission admitted, Acl granted) {
         admission = admitted;
         acl = granted;
-        return true;
+    }
+
+    /** Sets the pipeline, once HiveMQ has accepted the connection. */
+    synchronized void pipeline(ClientPipeline installed) {
+        pipeline = installed;
+    }
+
+    /** Empty until HiveMQ has accepted the connection, and after its end. */
+    synchronized Optional<ClientPipeline> pipeline() {
+        return closed ? Optional.empty() : Optional.ofNullable(pipeline);
     }
 
     /** Empty until the client is admitted, and always if there is no security file. */
@@ -135,10 +111,6 @@ final class Connection {
         if (closed) {
             task.cancel(false);
         }
-    }
-
-    synchronized boolean isClosed() {
-        return closed;
     }
 
     synchronized void close() {

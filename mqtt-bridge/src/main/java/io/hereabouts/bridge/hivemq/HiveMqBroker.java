@@ -7,24 +7,20 @@ import com.hivemq.extension.sdk.api.services.Services;
 import com.hivemq.extension.sdk.api.services.admin.AdminService;
 import com.hivemq.extension.sdk.api.services.builder.Builders;
 import com.hivemq.extension.sdk.api.services.builder.PublishBuilder;
-import com.hivemq.extension.sdk.api.services.exception.NoSuchClientIdException;
-import com.hivemq.extension.sdk.api.services.publish.Publish;
 import com.hivemq.extension.sdk.api.services.publish.PublishService;
 import com.hivemq.extension.sdk.api.services.publish.PublishToClientResult;
-import com.hivemq.extension.sdk.api.services.publish.RetainedMessageStore;
 import com.hivemq.extension.sdk.api.services.session.ClientService;
+import com.hivemq.extension.sdk.api.services.session.SessionInformation;
 import com.hivemq.extension.sdk.api.services.subscription.SubscriptionStore;
 import com.hivemq.extension.sdk.api.services.subscription.TopicSubscription;
-import io.hereabouts.bridge.delivery.Broker;
-import io.hereabouts.bridge.delivery.Expiry;
-import io.hereabouts.bridge.delivery.OutboundPublish;
-import io.hereabouts.bridge.hivemq.internal.ClientQueues;
+import io.hereabouts.bridge.hivemq.internal.BrokerSessions;
 import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
+import io.hereabouts.bridge.hivemq.internal.ReasonCodes;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.subscription.BrokerSubscription;
+import io.hereabouts.bridge.session.Broker;
+import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.model.topic.TopicName;
-import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
@@ -36,6 +32,8 @@ import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +41,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,22 +57,28 @@ public final class HiveMqBroker implements Broker {
 
     private static final Logger LOG = LoggerFactory.getLogger(HiveMqBroker.class);
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+    private static final Subscription.Options MARKER = new Subscription.Options(0, false, false, 0, null);
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
     private record Sdk(
             PublishService publisher,
-            RetainedMessageStore retained,
             ClientService clients,
             SubscriptionStore subscriptions,
             AdminService admin,
-            ClientQueues queues) {}
+            BrokerSessions sessions) {}
 
     private final Clock clock;
+    private final boolean persistent;
+
+    /** By client, its last operation that has not completed. */
+    private final Map<String, CompletableFuture<?>> operations = new ConcurrentHashMap<>();
+
     private volatile @Nullable Sdk sdk;
     private volatile boolean running;
 
     public HiveMqBroker(EdgeRuntime runtime) {
         this.clock = runtime.clock();
+        this.persistent = runtime.config().isBrokerPersistent();
         runtime.checkReadiness(this::checkListener);
         runtime.afterStart(() -> runtime.own(this::stopping));
     }
@@ -85,17 +91,16 @@ public final class HiveMqBroker implements Broker {
         HiveMqInternals.advanceQueueNumbers(clock.millis());
         sdk = new Sdk(
                 Services.publishService(),
-                Services.retainedMessageStore(),
                 Services.clientService(),
                 Services.subscriptionStore(),
                 Services.adminService(),
-                ClientQueues.open(Services.publishService()));
+                new BrokerSessions(Services.clientService()));
         running = true;
     }
 
-    /** See {@link ClientQueues#watch}. */
-    AutoCloseable watchDiscards(ClientQueues.Discards listener) {
-        return sdk().queues().watch(listener);
+    /** See {@link BrokerSessions#watch}. */
+    AutoCloseable watchDiscards(BrokerSessions.Discards listener) {
+        return sdk().sessions().watch(listener);
     }
 
     /** The services stay: interceptors must be able to disconnect clients for as long as HiveMQ calls them. */
@@ -107,93 +112,7 @@ public final class HiveMqBroker implements Broker {
         return Objects.requireNonNull(sdk, "HiveMQ has not started");
     }
 
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    /**
-     * Answers false for a publication that MQTT cannot express, such as one with U+0000 in a user property or with
-     * QoS 3: others can write to Kafka, too.
-     */
-    @Override
-    public CompletionStage<Boolean> deliver(OutboundPublish message, long token) {
-        Publication p = message.publication();
-        try {
-            return sdk().queues().add(message, NAMES.neighborhoodId(), token, () -> common(message));
-        } catch (IllegalArgumentException e) {
-            LOG.warn("Skipping publication {}: {}", p.getPublicationId(), e.getMessage());
-            return CompletableFuture.completedStage(false);
-        }
-    }
-
-    @Override
-    public void pollQueue(String client) {
-        var unused = sdk().queues().pollQueue(client).exceptionally(failure -> {
-            LOG.warn("HiveMQ failed to poll the queue of client {}: {}", client, failure.toString());
-            return null;
-        });
-    }
-
-    /** What the messages of one publication have in common for all clients. */
-    private Publish common(OutboundPublish message) {
-        Publication publication = message.publication();
-        return builder(publication, message.expiresAt())
-                .userProperty(NAMES.entity(), message.entity())
-                .userProperty(NAMES.publicationId(), publication.getPublicationId())
-                .build();
-    }
-
-    /**
-     * A message with all that the publisher set except its retain flag.
-     *
-     * @throws IllegalArgumentException if MQTT cannot express it
-     */
-    private PublishBuilder builder(Publication p, long expiresAt) {
-        PublishBuilder builder = Builders.publish()
-                .topic(p.getTopic())
-                .qos(Qos.valueOf(p.getQos()))
-                .payload(p.getPayload().duplicate());
-        if (expiresAt != Long.MAX_VALUE) {
-            builder.messageExpiryInterval(Expiry.interval(expiresAt, clock.millis()));
-        }
-        Integer format = p.getPayloadFormatIndicator();
-        if (format != null) {
-            builder.payloadFormatIndicator(
-                    format == 1 ? PayloadFormatIndicator.UTF_8 : PayloadFormatIndicator.UNSPECIFIED);
-        }
-        Optional.ofNullable(p.getContentType()).ifPresent(builder::contentType);
-        Optional.ofNullable(p.getResponseTopic())
-                .map(responseTopic -> TopicName.parse(responseTopic).value())
-                .ifPresent(builder::responseTopic);
-        Optional.ofNullable(p.getCorrelationData()).map(ByteBuffer::duplicate).ifPresent(builder::correlationData);
-        p.getUserProperties().forEach(property -> builder.userProperty(property.getName(), property.getValue()));
-        return builder;
-    }
-
-    @Override
-    public CompletionStage<Void> publish(Publication message, long expiresAt) {
-        return sdk().publisher().publish(asPublished(message, expiresAt));
-    }
-
-    private Publish asPublished(Publication message, long expiresAt) {
-        return builder(message, expiresAt).retain(message.getRetain()).build();
-    }
-
-    @Override
-    public CompletionStage<Void> retain(Publication message, long expiresAt) {
-        return sdk().retained()
-                .addOrReplace(Builders.retainedPublish()
-                        .fromPublish(asPublished(message, expiresAt))
-                        .build());
-    }
-
-    @Override
-    public CompletionStage<Void> clearRetained(String topic) {
-        return sdk().retained().remove(topic);
-    }
-
-    @Override
+    /** See {@link StatusTopics.Sender}. */
     public CompletionStage<Boolean> sendStatus(String client, String topic, String neighborhoodId, byte[] json) {
         if (!running) {
             return CompletableFuture.completedStage(false);
@@ -210,42 +129,134 @@ public final class HiveMqBroker implements Broker {
                 .thenApply(result -> result == PublishToClientResult.SUCCESSFUL);
     }
 
-    @Override
-    public CompletionStage<Boolean> isConnected(String client) {
-        return sdk().clients().isClientConnected(client);
-    }
-
-    @Override
-    public CompletionStage<Boolean> hasSession(String client) {
-        return sdk().clients().getSession(client).thenApply(Optional::isPresent);
-    }
-
-    /**
-     * Ends the session even if its client is back by then, because the edge has already ended what it knew of the
-     * session.
-     */
-    @Override
-    public CompletionStage<Boolean> endSession(String client, ReasonCode reasonCode, String reason) {
-        return disconnect(client, reasonCode, reason)
-                .handle((disconnected, failure) -> failure == null)
-                .thenCompose(disconnected -> endSession(client))
-                .thenCompose(ended -> endRevivedSession(client).thenApply(again -> ended));
-    }
-
-    /**
-     * HiveMQ says that a client is disconnected before it has stored that, with the connection's Session Expiry
-     * Interval. A session that was ended in between is there again.
-     */
-    private CompletionStage<Boolean> endRevivedSession(String client) {
-        return sdk().clients()
-                .isClientConnected(client)
-                .thenCompose(back -> back ? CompletableFuture.completedStage(false) : endSession(client));
-    }
-
     /** Completes when the client is disconnected. */
-    @Override
-    public CompletionStage<Boolean> disconnect(String client, ReasonCode reasonCode, String reason) {
+    CompletionStage<Boolean> disconnect(String client, ReasonCode reasonCode, String reason) {
         return sdk().clients().disconnectClient(client, false, ReasonCodes.disconnect(reasonCode), reason);
+    }
+
+    @Override
+    public CompletionStage<Void> prepare(String client, boolean clear, List<Subscription> subscriptions) {
+        if (!clear && subscriptions.isEmpty() && !operations.containsKey(client)) {
+            return CompletableFuture.completedStage(null);
+        }
+        return inOrder(client, () -> (clear ? sdk().sessions().clear(client) : done())
+                        .thenCompose(cleared -> subscribe(client, subscriptions)))
+                .thenAccept(done -> {});
+    }
+
+    /** Adds what HiveMQ lacks, and removes the hidden topic filters of subscriptions that the edge has taken back. */
+    private CompletableFuture<Void> subscribe(String client, List<Subscription> subscriptions) {
+        SubscriptionStore store = sdk().subscriptions();
+        return store.getSubscriptions(client).thenCompose(stored -> {
+            Set<TopicSubscription> missing = new HashSet<>();
+            Set<String> unwanted = stored.stream()
+                    .map(TopicSubscription::getTopicFilter)
+                    .filter(HiddenTopics::isHidden)
+                    .collect(Collectors.toSet());
+            unwanted.remove(HiddenTopics.STORED);
+            for (Subscription subscription : subscriptions) {
+                String filter = subscription.brokerFilter();
+                missing.add(BrokerSessions.subscription(filter, subscription.options()));
+                unwanted.remove(filter);
+            }
+            missing.removeAll(stored);
+            return CompletableFuture.allOf(
+                    missing.isEmpty() ? done() : store.addSubscriptions(client, missing),
+                    unwanted.isEmpty() ? done() : store.removeSubscriptions(client, unwanted));
+        });
+    }
+
+    @Override
+    public void mark(String client) {
+        if (persistent) {
+            var unused = inOrder(client, () -> sdk().subscriptions()
+                    .addSubscription(client, BrokerSessions.subscription(HiddenTopics.STORED, MARKER)));
+        }
+    }
+
+    /** Only empties the session of a client that is connected, since it may be back already. */
+    @Override
+    public CompletionStage<Integer> endSession(String client, boolean discardsWill) {
+        return inOrder(client, () -> {
+                    BrokerSessions sessions = sdk().sessions();
+                    if (discardsWill) {
+                        sessions.discardWill(client);
+                    }
+                    return sessions.queued(client).thenCompose(messages -> sessions.clear(client)
+                            .thenCompose(cleared -> sdk().clients().getSession(client))
+                            .thenCompose(session -> session.filter(found -> !found.isConnected())
+                                            .isPresent()
+                                    ? sdk().clients().invalidateSession(client)
+                                    : CompletableFuture.completedFuture(false))
+                            .thenApply(ended -> messages));
+                })
+                .thenApply(messages -> messages.orElse(0));
+    }
+
+    @Override
+    public CompletionStage<Void> unsubscribe(String client, List<Subscription> subscriptions) {
+        Set<String> filters =
+                subscriptions.stream().map(Subscription::brokerFilter).collect(Collectors.toSet());
+        return filters.isEmpty()
+                ? done()
+                : inOrder(client, () -> sdk().subscriptions().removeSubscriptions(client, filters))
+                        .thenAccept(done -> {});
+    }
+
+    @Override
+    public CompletionStage<List<LocalSession>> sessions() {
+        List<SessionInformation> all = new ArrayList<>();
+        Map<String, Set<TopicSubscription>> subscriptions = new HashMap<>();
+        return sdk().clients()
+                .iterateAllClients((context, session) -> all.add(session))
+                .thenCompose(done -> sdk().subscriptions()
+                        .iterateAllSubscriptions(
+                                (context, of) -> subscriptions.put(of.getClientId(), of.getSubscriptions())))
+                .thenApply(done -> all.stream()
+                        .filter(session -> session.getSessionExpiryInterval() > 0)
+                        .map(session ->
+                                session(session, subscriptions.getOrDefault(session.getClientIdentifier(), Set.of())))
+                        .toList());
+    }
+
+    private static LocalSession session(SessionInformation session, Set<TopicSubscription> subscriptions) {
+        String client = session.getClientIdentifier();
+        List<Subscription> plain = subscriptions.stream()
+                .filter(each -> !HiddenTopics.isHidden(each.getTopicFilter()))
+                .map(each -> Subscription.plain(
+                        client,
+                        SubscribedFilter.parse(each.getTopicFilter()),
+                        new Subscription.Options(
+                                each.getQos().getQosNumber(),
+                                each.getNoLocal(),
+                                each.getRetainAsPublished(),
+                                0,
+                                each.getSubscriptionIdentifier().orElse(null))))
+                .toList();
+        return new LocalSession(client, session.getSessionExpiryInterval(), plain.size() < subscriptions.size(), plain);
+    }
+
+    /**
+     * Runs an operation after the client's earlier ones, and not on the calling thread, since HiveMQ reads its store at
+     * once. Completes empty if it fails, as for a client that has gone, or if HiveMQ is not running.
+     */
+    private <T> CompletableFuture<Optional<T>> inOrder(String client, Supplier<CompletableFuture<T>> operation) {
+        CompletableFuture<Optional<T>> result = new CompletableFuture<>();
+        CompletableFuture<?> before = Objects.requireNonNullElse(operations.put(client, result), done());
+        var unused = before.thenComposeAsync(
+                        done -> running ? operation.get() : CompletableFuture.<T>completedFuture(null))
+                .whenComplete((value, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("HiveMQ failed to change the session of client {}: {}", client, failure.toString());
+                    }
+                    operations.remove(client, result);
+                    result.complete(Optional.ofNullable(value));
+                });
+        return result;
+    }
+
+    private static CompletableFuture<Void> done() {
+        return CompletableFuture.completedFuture(null);
     }
 
     /** The clients that are connected now. */
@@ -258,63 +269,6 @@ public final class HiveMqBroker implements Broker {
                     }
                 })
                 .thenApply(done -> all);
-    }
-
-    @Override
-    public CompletionStage<List<BrokerSubscription>> subscriptions() {
-        List<BrokerSubscription> all = new ArrayList<>();
-        return sdk().subscriptions()
-                .iterateAllSubscriptions((context, ofClient) ->
-                        ofClient.getSubscriptions().forEach(s -> all.add(subscription(ofClient.getClientId(), s))))
-                .thenApply(done -> all);
-    }
-
-    private static BrokerSubscription subscription(String client, TopicSubscription s) {
-        return new BrokerSubscription(
-                client,
-                s.getTopicFilter(),
-                new Subscription.Options(
-                        s.getQos().getQosNumber(),
-                        s.getNoLocal(),
-                        s.getRetainAsPublished(),
-                        0,
-                        s.getSubscriptionIdentifier().orElse(null)));
-    }
-
-    @Override
-    public CompletionStage<Boolean> endSession(String client) {
-        return sdk().clients()
-                .invalidateSession(client)
-                .exceptionallyCompose(failure -> isNoSession(failure)
-                        ? CompletableFuture.completedStage(false)
-                        : CompletableFuture.failedStage(failure));
-    }
-
-    private static boolean isNoSession(Throwable failure) {
-        return failure instanceof NoSuchClientIdException || failure.getCause() instanceof NoSuchClientIdException;
-    }
-
-    @Override
-    public CompletionStage<Void> removeSubscriptions(String client, Set<String> topicFilters) {
-        return sdk().subscriptions().removeSubscriptions(client, topicFilters);
-    }
-
-    /** Completes when it is stored; fails if the client has no session. */
-    CompletionStage<Void> addSubscription(String client, String topicFilter) {
-        return sdk().subscriptions()
-                .addSubscription(
-                        client,
-                        Builders.topicSubscription()
-                                .topicFilter(topicFilter)
-                                .qos(Qos.AT_MOST_ONCE)
-                                .build());
-    }
-
-    /** The topic filters of a client. */
-    CompletionStage<Set<String>> topicFilters(String client) {
-        return sdk().subscriptions().getSubscriptions(client).thenApply(all -> all.stream()
-                .map(TopicSubscription::getTopicFilter)
-                .collect(Collectors.toSet()));
     }
 
     /** The ports of the listeners whose names are those that the edge gives its own. */

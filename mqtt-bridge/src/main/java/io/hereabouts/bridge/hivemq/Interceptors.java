@@ -2,8 +2,7 @@ package io.hereabouts.bridge.hivemq;
 
 import com.hivemq.extension.sdk.api.packets.publish.AckReasonCode;
 import com.hivemq.extension.sdk.api.services.Services;
-import io.hereabouts.bridge.delivery.Deliveries;
-import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
+import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
@@ -11,7 +10,7 @@ import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
-import io.hereabouts.bridge.will.WillMessages;
+import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
 import java.util.List;
@@ -28,42 +27,35 @@ public final class Interceptors {
     public enum Admitting {
         /** The edge has to. */
         EDGE,
-        /** HiveMQ does as long as nobody objects. */
-        BROKER,
-        /** Another extension. */
+        /** Another extension, or an embedded HiveMQ as long as nobody objects. */
         OTHERS
     }
 
     private final EdgeRuntime runtime;
     private final HiveMqBroker broker;
-    private final Deliveries deliveries;
+    private final Outboxes outboxes;
     private final ConnectInterceptor connects;
     private final List<ClientInterceptor> packets;
 
-    /** The features that PUBLISH packets and wills go to. */
-    public record ForPublishers(Publishing publishing, WillMessages wills) {}
-
-    /** The features that SUBSCRIBE, UNSUBSCRIBE and the acknowledgements of deliveries go to. */
-    public record ForSubscribers(SubscriptionService subscriptions, StatusTopics statuses, Deliveries deliveries) {}
+    /** The features that SUBSCRIBE and UNSUBSCRIBE go to, and that count what a subscriber loses. */
+    public record ForSubscribers(SubscriptionService subscriptions, StatusTopics statuses, Outboxes outboxes) {}
 
     public Interceptors(
             EdgeRuntime runtime,
             HiveMqBroker broker,
             Security security,
             Sessions sessions,
-            ForPublishers in,
+            Publishing publishing,
             ForSubscribers out) {
-        WillInterceptor wills = new WillInterceptor(runtime, broker, security, in.publishing(), in.wills());
+
         this.runtime = runtime;
         this.broker = broker;
-        this.deliveries = out.deliveries();
-        this.connects = new ConnectInterceptor(
-                runtime, broker, security, sessions, wills, in.publishing().pubrecs());
+        this.outboxes = out.outboxes();
+        this.connects =
+                new ConnectInterceptor(new SessionConnection.Shared(runtime, security, sessions, publishing, outboxes));
         this.packets = List.of(
-                new PublishInterceptor(runtime, broker, security, in.publishing()),
                 new SubscribeInterceptor(runtime, security, out.subscriptions(), out.statuses()),
-                new UnsubscribeInterceptor(broker, out.subscriptions(), out.statuses()),
-                new DeliveryTracker(out.deliveries(), runtime.clock()));
+                new UnsubscribeInterceptor(broker, out.subscriptions()));
     }
 
     /**
@@ -74,11 +66,12 @@ public final class Interceptors {
      */
     public void register(Admitting admitting) {
         broker.start();
-        runtime.own(broker.watchDiscards(deliveries::discarded));
+        runtime.own(broker.watchDiscards(
+                (receiver, qos, cause) -> outboxes.discarded(receiver, qos, DropReason.BROKER_QUEUE, cause)));
         runtime.prepareForClients();
         PreexistingConnections preexisting = new PreexistingConnections(broker);
         Services.interceptorRegistry().setConnectInboundInterceptorProvider(in -> connects);
-        Services.interceptorRegistry().setConnackOutboundInterceptorProvider(in -> connects);
+
         Services.eventRegistry().setClientLifecycleEventListener(in -> connects);
         Services.securityRegistry().setAuthenticatorProvider(in -> connects.authenticator(in, admitting));
         Services.securityRegistry().setAuthorizerProvider(in -> {
@@ -96,9 +89,9 @@ public final class Interceptors {
             }
             try {
                 connection.permissions(new Permissions(context.getDefaultPermissions()));
-                ClientPipeline pipeline = ClientPipeline.of(in.getConnectionInformation());
-                packets.forEach(interceptor -> interceptor.install(connection, context, pipeline));
-                connects.install(connection, context, pipeline);
+
+                packets.forEach(interceptor -> interceptor.install(connection, context));
+                connects.install(connection, context, in.getConnectionInformation());
             } catch (RuntimeException | LinkageError e) {
                 // without interceptors HiveMQ would acknowledge what Kafka does not have
                 LOG.error("Failed to install the interceptors for client {}; disconnecting it", connection.client, e);

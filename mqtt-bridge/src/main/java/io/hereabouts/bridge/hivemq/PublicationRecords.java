@@ -3,7 +3,6 @@ package io.hereabouts.bridge.hivemq;
 import com.hivemq.extension.sdk.api.packets.general.ModifiableUserProperties;
 import com.hivemq.extension.sdk.api.packets.publish.PayloadFormatIndicator;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
-import io.hereabouts.bridge.hivemq.internal.ClientQueues;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.schemas.avro.Publication;
@@ -15,7 +14,6 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.zip.CRC32C;
 
 /** Turns a PUBLISH into the record that goes to Kafka. Thread-safe. */
 final class PublicationRecords {
@@ -32,8 +30,7 @@ final class PublicationRecords {
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
 
     /** The user properties that only the edge may set. */
-    private static final List<String> RESERVED =
-            List.of(NAMES.neighborhoodId(), NAMES.publicationId(), ClientQueues.TAG_PROPERTY);
+    static final List<String> RESERVED = List.of(NAMES.neighborhoodId(), NAMES.publicationId());
 
     private final EdgeRuntime runtime;
 
@@ -68,14 +65,16 @@ final class PublicationRecords {
         }
     }
 
-    /** Counts the user properties that only the edge may set, of a packet that does not stay with HiveMQ. */
-    void countReserved(PublishPacket publish) {
-        long reserved = publish.getUserProperties().asList().stream()
-                .filter(p -> RESERVED.contains(p.getName()))
-                .count();
-        if (reserved > 0) {
-            runtime.metrics().stripped((int) reserved);
+    /** Counts the user properties that only the edge may set; returns whether there are any. */
+    boolean countReserved(PublishPacket publish) {
+        int reserved = 0;
+        for (var property : publish.getUserProperties().asList()) {
+            reserved += RESERVED.contains(property.getName()) ? 1 : 0;
         }
+        if (reserved > 0) {
+            runtime.metrics().stripped(reserved);
+        }
+        return reserved > 0;
     }
 
     /** The bytes in the record that the client chooses, without the payload. */
@@ -89,18 +88,6 @@ final class PublicationRecords {
             bytes += PROPERTY_BYTES + utf8(property.getName()) + utf8(property.getValue());
         }
         return bytes;
-    }
-
-    /** The same for a PUBLISH that is sent again, and most likely not for another message. */
-    static int checksum(PublishPacket publish) {
-        CRC32C sum = new CRC32C();
-        sum.update(publish.getTopic().getBytes(StandardCharsets.UTF_8));
-        publish.getUserProperties()
-                .asList()
-                .forEach(p -> sum.update((p.getName() + '=' + p.getValue()).getBytes(StandardCharsets.UTF_8)));
-        publish.getCorrelationData().map(ByteBuffer::duplicate).ifPresent(sum::update);
-        publish.getPayload().map(ByteBuffer::duplicate).ifPresent(sum::update);
-        return (int) sum.getValue();
     }
 
     private static int utf8(String text) {

@@ -17,14 +17,14 @@ import com.hivemq.extension.sdk.api.packets.suback.ModifiableSubackPacket;
 import com.hivemq.extension.sdk.api.packets.subscribe.ModifiableSubscription;
 import com.hivemq.extension.sdk.api.packets.subscribe.RetainHandling;
 import com.hivemq.extension.sdk.api.packets.subscribe.SubackReasonCode;
-import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
-import io.hereabouts.bridge.hivemq.internal.ClientQueues;
+import io.hereabouts.bridge.hivemq.internal.ReasonCodes;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.bridge.subscription.PendingFilter;
 import io.hereabouts.bridge.subscription.PendingFilter.Verdict;
+import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -65,7 +65,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
     private static final int MAX_REASONS = 20_000;
 
     /** The user property by which the authorizer, which gets one topic filter at a time, knows its SUBSCRIBE. */
-    private static final String PACKET_ID = ClientQueues.TAG_PROPERTY;
+    private static final String PACKET_ID = "$hereabouts";
 
     private record Subscribe(
             List<PendingFilter> filters, Iterator<PendingFilter> toAuthorize, Optional<NeighborhoodId> neighborhood) {}
@@ -86,10 +86,10 @@ final class SubscribeInterceptor implements ClientInterceptor {
     }
 
     @Override
-    public void install(Connection connection, ClientContext context, ClientPipeline pipeline) {
+    public void install(Connection connection, ClientContext context) {
         OfConnection interceptor = new OfConnection(connection);
         connection.authorizer(interceptor);
-        pipeline.acceptLineBreaksInSubscribe();
+
         context.addSubscribeInboundInterceptor(interceptor);
         context.addSubackOutboundInterceptor(interceptor);
     }
@@ -153,13 +153,10 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     filter.setTopicFilter(serve.wanted().brokerFilter());
                     filter.setRetainHandling(RetainHandling.DO_NOT_SEND);
                 }
-                return subscriptions.subscribe(serve.wanted(), timeout());
+                return subscriptions.subscribe(serve.wanted(), connection.number, timeout());
             }
-            if (decision instanceof SubscribeRules.Status status) {
-                return statuses.subscribe(connection.client, status.filter());
-            }
-
-            return PendingFilter.decided(Verdict.GRANTED);
+            Subscription status = ((SubscribeRules.Status) decision).wanted();
+            return statuses.limit(status, subscriptions.subscribe(status, connection.number, timeout()));
         }
 
         /**
@@ -200,7 +197,6 @@ final class SubscribeInterceptor implements ClientInterceptor {
             if (verdict.code() == ReasonCode.SUCCESS) {
                 output.authorizeSuccessfully();
             } else {
-
                 output.failAuthorization(ReasonCodes.suback(verdict.code()), abbreviate(verdict.reason(), maxReason));
             }
         }
@@ -210,11 +206,14 @@ final class SubscribeInterceptor implements ClientInterceptor {
             Subscribe subscribe = unanswered.remove(input.getSubackPacket().getPacketIdentifier());
             if (subscribe != null
                     && subscribe.filters().stream()
-                            .anyMatch(filter -> filter.beforeSuback().isPresent())) {
+                            .anyMatch(filter -> filter.finish().isPresent())) {
                 List<SubackReasonCode> codes = input.getSubackPacket().getReasonCodes();
                 Async<SubackOutboundOutput> held = output.async(SLACK);
                 subscriptions.acknowledge(
-                        subscribe.filters(), i -> i < codes.size() && GRANTED.contains(codes.get(i)), () -> {
+                        connection.client,
+                        subscribe.filters(),
+                        i -> i < codes.size() && GRANTED.contains(codes.get(i)),
+                        () -> {
                             describe(subscribe, held.getOutput().getSubackPacket());
                             held.resume();
                         });

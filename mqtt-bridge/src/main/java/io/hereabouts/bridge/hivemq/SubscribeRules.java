@@ -24,14 +24,11 @@ final class SubscribeRules {
     /** What to do with a topic filter. */
     sealed interface Decision {}
 
-    /** The edge delivers publications about entities to it. */
+    /** It becomes a subscription of the session. */
     record Serve(Subscription wanted) implements Decision {}
 
     /** It asks for the status of the client's neighborhoods. */
-    record Status(TopicFilter filter) implements Decision {}
-
-    /** It is HiveMQ's business alone. */
-    record PassOn() implements Decision {}
+    record Status(Subscription wanted) implements Decision {}
 
     /** @param reason tag of the counter */
     record Refuse(String reason, ReasonCode code, String text) implements Decision {}
@@ -115,7 +112,7 @@ final class SubscribeRules {
             return new Refuse("not_authorized", ReasonCode.NOT_AUTHORIZED, "not authorized to subscribe to " + filter);
         }
         if (status) {
-            return new Status(inner);
+            return new Status(Subscription.plain(client, subscribed, options));
         }
         ConstraintParser.Valid valid = (ConstraintParser.Valid) constraint;
         Optional<NeighborhoodDescriptor> neighborhood = valid.descriptor();
@@ -127,10 +124,7 @@ final class SubscribeRules {
                             + (neighborhood.isPresent() ? " in this neighborhood" : " without a neighborhood"));
         }
         Subscription wanted = new Subscription(client, inner, subscribed.share(), valid.constraint(), options);
-        if (wanted.isHidden()) {
-            return hidden(wanted);
-        }
-        return inner.value().startsWith("$") ? new PassOn() : new Serve(wanted);
+        return wanted.isHidden() ? hidden(wanted) : new Serve(wanted);
     }
 
     private static Decision hidden(Subscription wanted) {

@@ -10,8 +10,6 @@ import com.hivemq.extension.sdk.api.interceptor.unsubscribe.parameter.Unsubscrib
 import com.hivemq.extension.sdk.api.interceptor.unsubscribe.parameter.UnsubscribeInboundOutput;
 import com.hivemq.extension.sdk.api.packets.unsuback.UnsubackReasonCode;
 import com.hivemq.extension.sdk.api.packets.unsubscribe.UnsubscribePacket;
-import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
-import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionService;
@@ -20,14 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -46,28 +42,28 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
 
     private final HiveMqBroker broker;
     private final SubscriptionService subscriptions;
-    private final StatusTopics statuses;
 
-    UnsubscribeInterceptor(HiveMqBroker broker, SubscriptionService subscriptions, StatusTopics statuses) {
+    UnsubscribeInterceptor(HiveMqBroker broker, SubscriptionService subscriptions) {
         this.broker = broker;
         this.subscriptions = subscriptions;
-        this.statuses = statuses;
     }
 
     @Override
-    public void install(Connection connection, ClientContext context, ClientPipeline pipeline) {
-        OfConnection interceptor = new OfConnection(connection.client);
+    public void install(Connection connection, ClientContext context) {
+        OfConnection interceptor = new OfConnection(connection.client, connection.number);
         context.addUnsubscribeInboundInterceptor(interceptor);
         context.addUnsubackOutboundInterceptor(interceptor);
     }
 
     private final class OfConnection implements UnsubscribeInboundInterceptor, UnsubackOutboundInterceptor {
         private final String client;
+        private final long connection;
 
         /** By packet id; each completes when the edge has removed the subscriptions. */
         private final Map<Integer, CompletableFuture<Answer>> answers = new HashMap<>();
 
-        OfConnection(String client) {
+        OfConnection(String client, long connection) {
+            this.connection = connection;
             this.client = client;
         }
 
@@ -83,7 +79,7 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
                                 .toList());
                 answers.put(
                         packet.getPacketIdentifier(),
-                        CompletableFuture.completedFuture(new Answer(codes(filters, List.of(), Set.of()), misspelled)));
+                        CompletableFuture.completedFuture(new Answer(codes(filters, List.of()), misspelled)));
                 return;
             }
             List<String> ids = packet.getUserProperties().getAllForName(UserPropertyNames.DEFAULT.neighborhoodId());
@@ -91,26 +87,16 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
             if (!rewritten.equals(filters)) {
                 output.getUnsubscribePacket().setTopicFilters(rewritten);
             }
-            // only HiveMQ has all topic filters that begin with $; it answers before it gets this packet
-            CompletionStage<Set<String>> stored = filters.stream().anyMatch(filter -> filter.startsWith("$"))
-                    ? broker.topicFilters(client)
-                            .thenApply(all ->
-                                    rewritten.stream().filter(all::contains).collect(Collectors.toSet()))
-                    : CompletableFuture.completedStage(Set.of());
-            filters.stream().filter(HiddenTopics::isStatus).forEach(filter -> statuses.unsubscribe(client, filter));
             answers.put(
                     packet.getPacketIdentifier(),
-                    subscriptions.unsubscribe(client, filters, ids).thenCompose(removed -> removeHidden(
+                    subscriptions.unsubscribe(client, connection, filters, ids).thenCompose(removed -> removeHidden(
                                     removed, rewritten)
-                            .thenCombine(
-                                    stored,
-                                    (done, had) -> new Answer(codes(filters, removed, had), Optional.empty()))));
+                            .thenApply(done -> new Answer(codes(filters, removed), Optional.empty()))));
         }
 
         /** A topic filter that is named twice is found once, as if there were two packets (MQTT 5.0 §3.10.4). */
-        private static List<UnsubackReasonCode> codes(
-                List<String> filters, List<Subscription> removed, Set<String> stored) {
-            Set<String> existed = new HashSet<>(stored);
+        private static List<UnsubackReasonCode> codes(List<String> filters, List<Subscription> removed) {
+            Set<String> existed = new HashSet<>();
             removed.forEach(subscription -> existed.add(subscription.filter().text()));
             List<UnsubackReasonCode> codes = new ArrayList<>();
             for (String filter : filters) {
@@ -159,16 +145,11 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
         }
 
         private CompletionStage<Void> removeHidden(List<Subscription> removed, List<String> inPacket) {
-            Set<String> hidden = new LinkedHashSet<>();
-            for (Subscription subscription : removed) {
-                if (subscription.isHidden()) {
-                    hidden.add(subscription.brokerFilter());
-                }
-            }
-            inPacket.forEach(hidden::remove);
-            return hidden.isEmpty()
-                    ? CompletableFuture.completedStage(null)
-                    : broker.removeSubscriptions(client, hidden);
+            return broker.unsubscribe(
+                    client,
+                    removed.stream()
+                            .filter(each -> !inPacket.contains(each.brokerFilter()))
+                            .toList());
         }
     }
 }

@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What this edge knows of the neighborhoods that it holds, and which clients subscribe to their status. A client
@@ -33,8 +35,6 @@ final class StatusBoard {
     private final SubscriptionTable subscriptions;
     private final Output output;
     private final Map<NeighborhoodId, Status> known = new HashMap<>();
-    /** By client its topic filters, and whether the broker has stored them. */
-    private final Map<String, Map<TopicFilter, Boolean>> wanted = new HashMap<>();
 
     /** @param subscriptions that are served */
     StatusBoard(SubscriptionTable subscriptions, Output output) {
@@ -53,7 +53,7 @@ final class StatusBoard {
     /** The resolver reports the status of the neighborhood without having been asked. */
     public void changed(Status status) {
         Status before = known.put(status.neighborhood(), status);
-        if (!status.equals(before) && !wanted.isEmpty()) {
+        if (!status.equals(before)) {
             Set<Name> sent = new HashSet<>();
             subscriptions.forEachOf(status.neighborhood(), subscription -> {
                 if (sent.add(Name.of(subscription))) {
@@ -68,63 +68,40 @@ final class StatusBoard {
         return Optional.ofNullable(known.get(neighborhood));
     }
 
-    /** The subscription is served from now on. */
+    /** The subscription is served from now on: one to a neighborhood, or one to status topics. */
     public void subscribed(Subscription subscription) {
-        send(subscription);
-    }
-
-    /**
-     * The client subscribes to the status of its neighborhoods whose status topics match the topic filter.
-     *
-     * @return false if it has {@value #MAX_FILTERS} topic filters already; then nothing has changed
-     */
-    public boolean subscribe(String client, TopicFilter filter) {
-        Map<TopicFilter, Boolean> filters = wanted.computeIfAbsent(client, c -> new HashMap<>());
-        if (filters.size() >= MAX_FILTERS && !filters.containsKey(filter)) {
-            return false;
+        if (isToStatus(subscription)) {
+            sendAll(subscription.client(), subscription.topicFilter()::matches);
+        } else {
+            send(subscription);
         }
-        filters.putIfAbsent(filter, false);
-        return true;
     }
 
-    /** The broker has stored the topic filter: sends the client the status of its neighborhoods that match. */
-    public void stored(String client, TopicFilter filter) {
-        wanted.computeIfAbsent(client, c -> new HashMap<>()).put(filter, true);
+    /** Whether the client has this topic filter already, or fewer than {@value #MAX_FILTERS}. */
+    public boolean maySubscribe(String client, TopicFilter filter) {
+        return filtersOf(client).filter(other -> !other.equals(filter)).count() < MAX_FILTERS;
+    }
+
+    /** Sends the client the status of each of its neighborhoods whose status topic is chosen. */
+    public void sendAll(String client, Predicate<String> chosen) {
         Set<Name> sent = new HashSet<>();
         for (Subscription subscription : subscriptions.ofClient(client)) {
-            if (subscription
-                            .name()
-                            .map(HiddenTopics::status)
-                            .filter(filter::matches)
-                            .isPresent()
+            if (subscription.name().map(HiddenTopics::status).filter(chosen).isPresent()
                     && sent.add(Name.of(subscription))) {
                 send(subscription);
             }
         }
     }
 
-    /** For each client, the topic filters that the broker has stored; a copy. */
-    public Map<String, Set<TopicFilter>> sent() {
-        Map<String, Set<TopicFilter>> sent = new HashMap<>();
-        wanted.forEach((client, filters) -> filters.forEach((filter, stored) -> {
-            if (stored) {
-                sent.computeIfAbsent(client, c -> new HashSet<>()).add(filter);
-            }
-        }));
-        return sent;
+    private Stream<TopicFilter> filtersOf(String client) {
+        return subscriptions.unroutedOf(client).stream()
+                .filter(StatusBoard::isToStatus)
+                .map(Subscription::topicFilter);
     }
 
-    /** The client does not want that any more. */
-    public void unsubscribe(String client, String topicFilter) {
-        wanted.computeIfPresent(client, (c, filters) -> {
-            filters.keySet().removeIf(filter -> filter.value().equals(topicFilter));
-            return filters.isEmpty() ? null : filters;
-        });
-    }
-
-    /** The client's session has ended. */
-    public void sessionEnded(String client) {
-        wanted.remove(client);
+    private static boolean isToStatus(Subscription subscription) {
+        return !subscription.isRouted()
+                && HiddenTopics.isStatus(subscription.topicFilter().value());
     }
 
     /** Forgets all other neighborhoods. */
@@ -134,14 +111,13 @@ final class StatusBoard {
 
     private void send(Subscription subscription) {
         Status status = known.get(subscription.neighborhood());
-        Map<TopicFilter, Boolean> filters = wanted.get(subscription.client());
-        if (status == null || filters == null || subscription.name().isEmpty()) {
+
+        if (status == null || subscription.name().isEmpty()) {
             return;
         }
         String id = subscription.name().get();
         String topic = HiddenTopics.status(id);
-        if (filters.entrySet().stream()
-                .anyMatch(filter -> filter.getValue() && filter.getKey().matches(topic))) {
+        if (filtersOf(subscription.client()).anyMatch(filter -> filter.matches(topic))) {
             output.send(subscription.client(), topic, id, status.json());
         }
     }

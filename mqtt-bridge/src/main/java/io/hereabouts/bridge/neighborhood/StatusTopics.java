@@ -14,16 +14,14 @@ import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the status of neighborhoods to the clients that subscribe below {@code $hereabouts/neighborhoods/}. Owned
- * by the edge's thread, but for {@link #subscribe} and {@link #unsubscribe}, which move there themselves.
+ * by the edge's thread, but for {@link #limit}, which moves there itself.
  */
 public final class StatusTopics implements SessionListener, SubscriptionListener {
 
@@ -47,17 +45,17 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         runtime.every(EdgeRuntime.SWEEP, () -> board.retain(subscriptions.neighborhoods()));
     }
 
-    /** Begins a subscription to status topics. */
-    public PendingFilter subscribe(String client, TopicFilter filter) {
-        return new PendingFilter(runtime.loop().submit(() -> reserve(client, filter)), Optional.of(stored -> {
-            if (stored) {
-                serve(client, filter);
-            }
-        }));
+    /** Refuses a subscription to status topics if the client has too many. */
+    public PendingFilter limit(Subscription wanted, PendingFilter begun) {
+        CompletableFuture<PendingFilter.Verdict> verdict =
+                runtime.loop().submit(() -> check(wanted.client(), wanted.topicFilter()));
+        return new PendingFilter(
+                verdict.thenCompose(own -> own.code() == ReasonCode.SUCCESS ? begun.verdict() : verdict),
+                begun.finish());
     }
 
-    private PendingFilter.Verdict reserve(String client, TopicFilter filter) {
-        if (board.subscribe(client, filter)) {
+    private PendingFilter.Verdict check(String client, TopicFilter filter) {
+        if (board.maySubscribe(client, filter)) {
             return PendingFilter.Verdict.GRANTED;
         }
         runtime.metrics().refused("subscribe", "many_status_filters");
@@ -65,21 +63,6 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
                 ReasonCode.QUOTA_EXCEEDED,
                 filter.value() + ": a client has at most " + StatusBoard.MAX_FILTERS + " topic filters below "
                         + HiddenTopics.STATUS);
-    }
-
-    /** Ends a subscription to status topics. */
-    public void unsubscribe(String client, String topicFilter) {
-        runtime.loop().execute(() -> board.unsubscribe(client, topicFilter));
-    }
-
-    /** Serves a topic filter that the broker has stored, and sends the present statuses. */
-    public void serve(String client, TopicFilter filter) {
-        board.stored(client, filter);
-    }
-
-    /** The topic filters that are served, by client; a copy. */
-    public Map<String, Set<TopicFilter>> served() {
-        return board.sent();
     }
 
     /** Passes on the warning, or empty, and the number of entities of a neighborhood, if this edge holds it. */
@@ -121,8 +104,11 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         board.subscribed(subscription);
     }
 
+    /** Statuses are not stored with a session, so it may have missed some. */
     @Override
-    public void sessionEnded(String client, long now) {
-        board.sessionEnded(client);
+    public void connected(String client, boolean restored) {
+        if (restored) {
+            board.sendAll(client, topic -> true);
+        }
     }
 }

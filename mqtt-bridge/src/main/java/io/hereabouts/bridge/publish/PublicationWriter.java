@@ -2,16 +2,15 @@ package io.hereabouts.bridge.publish;
 
 import io.hereabouts.bridge.runtime.EdgeProducer;
 import io.hereabouts.bridge.runtime.EdgeProducers;
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -27,7 +26,7 @@ public final class PublicationWriter {
 
     private final EdgeProducer producer;
     private final EdgeProducer qos2Producer;
-    private final Qos0BufferLimit qos0;
+    private final BufferLimit qos0;
     private volatile Target target;
 
     /** Publications of a generation, and how many are in flight to it. */
@@ -55,12 +54,7 @@ public final class PublicationWriter {
         this.producer = producers.publications();
         this.qos2Producer = producers.qos2();
         this.target = new Target(topics);
-        this.qos0 = new Qos0BufferLimit(qos0Bytes);
-    }
-
-    /** Runs another write of QoS 0 within the same buffer limit; fails at once if so many bytes exceed it. */
-    public CompletableFuture<Void> withinQos0Limit(int bytes, Supplier<CompletableFuture<Void>> write) {
-        return qos0.reserve(bytes, write);
+        this.qos0 = new BufferLimit(qos0Bytes);
     }
 
     /** The generation that publications go to. */
@@ -116,27 +110,27 @@ public final class PublicationWriter {
      * Reroutes a publication, for another member of a shared subscription. Above QoS 0 it is retried until Kafka
      * acknowledges it.
      */
-    public CompletableFuture<Void> reroute(int qos, EntityId entity, byte[] publication, RerouteHeader header) {
+    public CompletableFuture<Void> reroute(int qos, String key, byte[] publication, RerouteHeader header) {
         List<Header> headers = List.of(new RecordHeader(RerouteHeader.HEADER, header.bytes()));
         return qos == 0
-                ? qos0.reserve(publication.length, () -> write(producer, entity, publication, headers, NO_CALLBACK))
-                : write(qos2Producer, entity, publication, headers, NO_CALLBACK);
+                ? qos0.reserve(publication.length, () -> write(producer, key, publication, headers, NO_CALLBACK))
+                : write(qos2Producer, key, publication, headers, NO_CALLBACK);
     }
 
     /** Writes a publication as {@link Publishing#write} describes, and another record after it. */
-    public CompletableFuture<Void> write(int qos, EntityId entity, byte[] publication, Callback callback) {
+    public CompletableFuture<Void> write(int qos, String key, byte[] publication, Callback callback) {
         return qos == 0
-                ? qos0.reserve(publication.length, () -> write(producer, entity, publication, List.of(), callback))
-                : write(qos == 1 ? producer : qos2Producer, entity, publication, List.of(), callback);
+                ? qos0.reserve(publication.length, () -> write(producer, key, publication, List.of(), callback))
+                : write(qos == 1 ? producer : qos2Producer, key, publication, List.of(), callback);
     }
 
     private CompletableFuture<Void> write(
-            EdgeProducer sender, EntityId entity, byte[] publication, List<Header> headers, Callback callback) {
+            EdgeProducer sender, String key, byte[] publication, List<Header> headers, Callback callback) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        byte[] key = entity.bytes();
+        byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
         Target to = begin();
-        int partition = Partitions.partitionOf(key, to.generation.partitions());
-        sender.send(new ProducerRecord<>(to.topic, partition, key, publication, headers), (offset, failure) -> {
+        int partition = Partitions.partitionOf(keyBytes, to.generation.partitions());
+        sender.send(new ProducerRecord<>(to.topic, partition, keyBytes, publication, headers), (offset, failure) -> {
             to.ended();
             if (failure == null) {
                 callback.stored(sender, new SourcePosition(to.generation.number(), offset), done);

@@ -26,13 +26,7 @@ public final class PublishRules {
      *
      * @param code a PUBACK's reason code, or a DISCONNECT's
      */
-    public record Refuse(Reason reason, ReasonCode code, String text) implements Decision {
-
-        /** Whether only a DISCONNECT can carry the code. */
-        public boolean disconnects() {
-            return code == ReasonCode.PACKET_TOO_LARGE;
-        }
-    }
+    public record Refuse(Reason reason, ReasonCode code, String text) implements Decision {}
 
     /** Why publications are refused; also the tag of the counter. */
     public enum Reason {
@@ -138,9 +132,7 @@ public final class PublishRules {
     }
 
     /**
-     * Checks a message without entity on a bridged topic. While Kafka is down, one of QoS 0 still goes to this edge's
-     * clients.
-     */
+     * Checks a message without entity on a bridged topic. */
     public Optional<Refuse> checkBridged(Facts facts) {
         return checkBridgedWill(facts)
                 .or(() -> kafkaDown.getAsBoolean() && facts.qos() == AT_LEAST_ONCE

@@ -1,14 +1,13 @@
 package io.hereabouts.bridge.publish;
 
-import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -22,24 +21,18 @@ public final class Publishing {
         boolean canRetain(RetainedKey key, int bytes);
 
         /** As {@link Publishing#write}. */
-        CompletableFuture<Void> write(int qos, EntityId entity, Publication publication);
+        CompletableFuture<Void> write(int qos, String key, Publication publication);
     }
 
-    /** Writes messages without entity for the other edges. */
-    public interface BridgedSink {
-        /** Whether there is memory to retain a record of this length on the topic. */
-        boolean canRetain(String topic, int bytes);
-
-        /** As {@link Publishing#write}. */
-        CompletableFuture<Void> write(int qos, Publication message);
-    }
+    /** As much as the producer buffers. */
+    private static final long MAX_QOS_2_BYTES = 32L << 20;
 
     private final EdgeRuntime runtime;
+    private final BooleanSupplier kafkaDown;
     private final PublicationWriter writer;
     private final RetainedSink retained;
-    private final BridgedSink bridged;
     private final PublishRules rules;
-    private final PendingPubrecs pubrecs;
+    private final BufferLimit qos2 = new BufferLimit(MAX_QOS_2_BYTES);
 
     /** @param known whether an entity may be published about */
     public Publishing(
@@ -47,40 +40,40 @@ public final class Publishing {
             BooleanSupplier kafkaDown,
             PublicationWriter writer,
             RetainedSink retained,
-            BridgedSink bridged,
             Predicate<EntityId> known) {
-        EdgeConfig config = runtime.config();
         this.runtime = runtime;
+        this.kafkaDown = kafkaDown;
         this.writer = writer;
         this.retained = retained;
-        this.bridged = bridged;
         this.rules = new PublishRules(
-                UserPropertyNames.DEFAULT.entity(), config.publish().maxPayload(), known, this::canRetain, kafkaDown);
-        this.pubrecs = new PendingPubrecs(
-                config.mqtt().sessions().map(UnreleasedIds::open).map(runtime::own));
+                UserPropertyNames.DEFAULT.entity(),
+                runtime.config().publish().maxPayload(),
+                known,
+                this::canRetain,
+                kafkaDown);
     }
 
     public PublishRules rules() {
         return rules;
     }
 
-    /** The QoS 2 exchanges with publishers that are not finished. */
-    public PendingPubrecs pubrecs() {
-        return pubrecs;
-    }
-
-    /** Whether messages without entity on this topic name also go to the other edges. */
+    /** Whether messages without entity on this topic name go through Kafka. */
     public boolean isBridged(String topic) {
         return runtime.config().publish().bridged().matches(topic);
     }
 
+    /** Whether Kafka is known not to answer. */
+    public boolean isKafkaDown() {
+        return kafkaDown.getAsBoolean();
+    }
+
     /** An estimate: the record also has some dozen bytes more, and the client id. */
     private boolean canRetain(PublishRules.Facts facts) {
-        int bytes = Math.toIntExact(facts.payloadBytes() + facts.otherBytes());
-        return facts.entities().isEmpty()
-                ? bridged.canRetain(facts.topic(), bytes)
-                : retained.canRetain(
-                        new RetainedKey(facts.topic(), facts.entities().get(0)), bytes);
+        String key = facts.entities().isEmpty()
+                ? Keys.withoutEntity(facts.topic())
+                : facts.entities().get(0);
+        return retained.canRetain(
+                new RetainedKey(facts.topic(), key), Math.toIntExact(facts.payloadBytes() + facts.otherBytes()));
     }
 
     /**
@@ -88,25 +81,40 @@ public final class Publishing {
      *
      * @param qos how it is written, which may differ from the QoS in the message: 0 fails at once if the buffer is
      *     full, 1 after {@code edge.publish-timeout}, 2 is retried until Kafka acknowledges it
-     * @param entity empty for a message on a bridged topic
+     * @param key the entity, or {@link Keys#withoutEntity}
      */
-    public CompletableFuture<Void> write(int qos, Optional<EntityId> entity, Publication publication) {
-        if (entity.isEmpty()) {
-            return bridged.write(qos, publication);
-        }
+    public CompletableFuture<Void> write(int qos, String key, Publication publication) {
         return publication.getRetain()
-                ? retained.write(qos, entity.get(), publication)
-                : writer.write(qos, entity.get(), Framing.encode(publication), PublicationWriter.NO_CALLBACK);
+                ? retained.write(qos, key, publication)
+                : writer.write(qos, key, Framing.encode(publication), PublicationWriter.NO_CALLBACK);
+    }
+
+    /** As {@link #write}, for a PUBLISH of QoS 2, which its session has to store first. */
+    public CompletableFuture<Void> writeOnce(
+            ReceivedPublishes session, int packetId, String key, Publication publication) {
+        int bytes =
+                publication.getPayload().remaining() + publication.getTopic().length();
+        return qos2.reserve(
+                bytes,
+                () -> session.accept(
+                        packetId,
+                        publication.getPublicationId(),
+                        id -> write(
+                                2,
+                                key,
+                                id.equals(publication.getPublicationId())
+                                        ? publication
+                                        : Publication.newBuilder(publication)
+                                                .setPublicationId(id)
+                                                .build())));
     }
 
     /** Counts the final result of a {@link #write}. */
-    public void count(int qos, Optional<EntityId> entity, boolean stored) {
-        if (!stored) {
-            runtime.metrics().dropped(entity.isPresent() ? DropReason.KAFKA : DropReason.NOT_BRIDGED, qos);
-        } else if (entity.isPresent()) {
+    public void count(int qos, boolean stored) {
+        if (stored) {
             runtime.metrics().published(qos);
         } else {
-            runtime.metrics().bridged("out");
+            runtime.metrics().dropped(DropReason.KAFKA, qos);
         }
     }
 }

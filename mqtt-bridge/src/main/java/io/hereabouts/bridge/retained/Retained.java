@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.delivery.Expiry;
+import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Publication;
@@ -9,40 +10,44 @@ import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * A publication that is retained for its topic name and entity. Kept as bytes, which take the least memory. Immutable.
  */
-public final class Retained {
+final class Retained {
 
     /** About how much memory the objects around a publication take. */
-    private static final int OVERHEAD_BYTES = 256;
+    private static final int OVERHEAD_BYTES = 320;
 
     private final RetainedKey key;
     private final SourcePosition position;
     private final byte[] framed;
-    private final long expiresAt;
+    private final RecordRef ref;
 
-    private Retained(RetainedKey key, SourcePosition position, byte[] framed, long expiresAt) {
+    private Retained(RetainedKey key, SourcePosition position, byte[] framed, RecordRef ref) {
         this.key = key;
         this.position = position;
         this.framed = framed;
-        this.expiresAt = expiresAt;
+        this.ref = ref;
     }
 
-    /**
-     * What a record of {@code retained} says.
-     *
-     * @param framed the record of {@code publications} as it is; not to be changed afterwards
-     * @param appendedAt when Kafka appended it, milliseconds since 1970
-     */
-    public static Retained of(RetainedKey key, SourcePosition position, byte[] framed, long appendedAt)
+    /** What a record of {@code retained} says; its value is not to be changed afterwards. */
+    public static Retained of(RetainedKey key, SourcePosition position, ConsumerRecord<byte[], byte[]> record)
             throws UndecodableException {
-        Publication publication = Framing.decode(framed, Publication.class);
+        Publication publication = Message.of(key.entity(), Framing.decode(record.value(), Publication.class), 0)
+                .publication();
         if (!publication.getTopic().equals(key.topic())) {
             throw new UndecodableException("the publication's topic name does not match its key");
         }
-        return new Retained(key, position, framed, Expiry.of(publication, appendedAt));
+        TopicPartition log = new TopicPartition(record.topic(), record.partition());
+        return new Retained(key, position, record.value(), RecordRef.of(log, record, publication));
+    }
+
+    /** Where its record is. */
+    RecordRef ref() {
+        return ref;
     }
 
     /**
@@ -80,7 +85,7 @@ public final class Retained {
 
     /** Milliseconds since 1970, or {@link Long#MAX_VALUE}. */
     public long expiresAt() {
-        return expiresAt;
+        return ref.expiresAt();
     }
 
     /** As it is in Kafka; not to be changed. */

@@ -1,9 +1,9 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.delivery.ClientDeliveries;
-import io.hereabouts.bridge.delivery.DeliveryInterceptor;
 import io.hereabouts.bridge.delivery.FanOut;
-import io.hereabouts.bridge.delivery.OutboundPublish;
+import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -37,24 +37,22 @@ final class RetainedDeliveries {
     }
 
     private static final int NEVER = 2;
-    private static final int OVERHEAD_BYTES = 256;
 
     /** How many ended subscriptions are remembered at most, beside as many as there are. */
     private static final int SLACK = 1_000;
 
     private final SubscriptionTable subscriptions;
     private final RetainedTable table;
-    private final ClientDeliveries deliveries;
+    private final Outboxes outboxes;
     private final Requests requests;
     private final LastDeliveredPositions live = new LastDeliveredPositions();
     private final Map<Subscription.Key, Long> since = new HashMap<>();
     private long clock;
 
-    RetainedDeliveries(
-            SubscriptionTable subscriptions, RetainedTable table, ClientDeliveries deliveries, Requests requests) {
+    RetainedDeliveries(SubscriptionTable subscriptions, RetainedTable table, Outboxes outboxes, Requests requests) {
         this.subscriptions = subscriptions;
         this.table = table;
-        this.deliveries = deliveries;
+        this.outboxes = outboxes;
         this.requests = requests;
     }
 
@@ -87,9 +85,9 @@ final class RetainedDeliveries {
     }
 
     /** Records a delivery that is live; returns the handles unchanged. */
-    List<Long> intercept(DeliveryInterceptor.Routed routed, List<Long> handles) {
-        if (routed.live()) {
-            live(routed.entity(), routed.publication(), routed.position(), handles);
+    List<Long> intercept(Routed routed, List<Long> handles, boolean isLive) {
+        if (isLive) {
+            live(routed.message().key(), routed.message().publication(), routed.position(), handles);
         }
         return handles;
     }
@@ -114,6 +112,7 @@ final class RetainedDeliveries {
     /** Delivers the publications to the subscriptions that are missing them. */
     public void deliver(List<RetainedCandidate> all, long now) {
         all.forEach(each -> deliver(each, now));
+        outboxes.flush();
     }
 
     private void deliver(RetainedCandidate deliver, long now) {
@@ -140,14 +139,10 @@ final class RetainedDeliveries {
         if (to.isEmpty()) {
             return;
         }
-        Publication publication = retained.publication();
-
-        int bytes = retained.framed().length + OVERHEAD_BYTES;
+        Message message = new Message(key.entity(), retained.publication(), 0);
         for (Subscription subscription : to) {
-            FanOut.to(subscription, publication)
-                    .ifPresent(recipient -> deliveries.offer(
-                            OutboundPublish.retained(recipient, key.entity(), publication, retained.expiresAt(), bytes),
-                            now));
+            FanOut.retained(subscription, message.publication())
+                    .ifPresent(recipient -> outboxes.offer(recipient, retained.ref(), message, now));
         }
     }
 

@@ -63,7 +63,7 @@ final class RetainedLog {
         if (isUnknown) {
             throw new UndecodableException("its position in publications is missing");
         }
-        Retained next = Retained.of(key, position, record.value(), record.timestamp());
+        Retained next = Retained.of(key, position, record);
         Change change = table.put(next);
         if (change == Change.APPLIED) {
             feed.changed(next);

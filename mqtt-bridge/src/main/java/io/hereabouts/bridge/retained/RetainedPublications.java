@@ -1,8 +1,9 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.delivery.ClientDeliveries;
 import io.hereabouts.bridge.delivery.DeliveryInterceptor;
-import io.hereabouts.bridge.delivery.DeliveryProgress;
+import io.hereabouts.bridge.delivery.LogPosition;
+import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeProducers;
@@ -34,7 +35,7 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
             PublicationWriter publications,
             Supplier<Generations> generations,
             Subscriptions subscriptions,
-            ClientDeliveries queues) {
+            Outboxes outboxes) {
         RetainedTable table = new RetainedTable(runtime.config().publish().retainedBytes());
         this.runtime = runtime;
         this.generations = generations;
@@ -44,7 +45,7 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
                 runtime.config().topics().retained(),
                 table);
         this.reader = RetainedReader.load(runtime, table, writer, generations);
-        this.deliveries = new RetainedDeliveries(subscriptions.table(), table, queues, reader);
+        this.deliveries = new RetainedDeliveries(subscriptions.table(), table, outboxes, reader);
         runtime.every(EdgeRuntime.SWEEP, () -> deliveries.sweep(subscriptions.neighborhoods()));
         runtime.gauge("hereabouts.edge.retained", table::size);
         runtime.gauge("hereabouts.edge.retained.bytes", table::bytes);
@@ -58,20 +59,20 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
     /**
      * Follows the Kafka topic. A retained publication is delivered only when all that was routed before it has been.
      */
-    public void start(DeliveryProgress progress) {
-        reader.start(runtime.own(new RoutingWatermark(runtime, progress, generations.get())), deliveries);
+    public void start(Supplier<LogPosition> dispatched) {
+        reader.start(new RoutingWatermark(runtime, dispatched, generations.get()), deliveries);
     }
 
     @Override
     public void subscribed(Subscription subscription, @Nullable Subscription replaced) {
         // a shared subscription is sent nothing that is retained (MQTT 5.0 §3.3.1.3)
-        if (!subscription.isShared()) {
+        if (subscription.isRouted() && !subscription.isShared()) {
             deliveries.subscribed(subscription, replaced);
         }
     }
 
     @Override
-    public List<Long> intercept(Routed routed, List<Long> handles, long now) {
-        return deliveries.intercept(routed, handles);
+    public List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now) {
+        return deliveries.intercept(routed, handles, live);
     }
 }

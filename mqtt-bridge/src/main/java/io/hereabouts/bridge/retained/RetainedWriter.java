@@ -3,7 +3,6 @@ package io.hereabouts.bridge.retained;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeProducer;
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
@@ -51,10 +50,10 @@ final class RetainedWriter implements Publishing.RetainedSink {
 
     /** Completes when Kafka has acknowledged the publication and the record about it in {@code retained}. */
     @Override
-    public CompletableFuture<Void> write(int qos, EntityId entity, Publication message) {
+    public CompletableFuture<Void> write(int qos, String entity, Publication message) {
         byte[] publication = Framing.encode(message);
         boolean clears = !message.getPayload().hasRemaining();
-        RetainedKey key = new RetainedKey(message.getTopic(), entity.value());
+        RetainedKey key = new RetainedKey(message.getTopic(), entity);
         long bytes = clears ? 0 : Retained.bytes(key, publication.length);
         table.reserve(bytes);
         return publications

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.delivery.DeliveryProgress;
+import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * to where it ended after such a commit, nothing new can come from before the committed offset. A received delivery
  * advances the watermark sooner. For one thread.
  */
-final class RoutingWatermark implements AutoCloseable {
+final class RoutingWatermark {
 
     private static final Logger LOG = LoggerFactory.getLogger(RoutingWatermark.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -39,7 +40,7 @@ final class RoutingWatermark implements AutoCloseable {
     private final Admin admin;
     private final TopicCatalogue topics;
     private final TopicPartition deliveries;
-    private final DeliveryProgress progress;
+    private final Supplier<LogPosition> dispatched;
     private Map<Source, Long> reached = Map.of();
     private Map<Source, Long> committed = Map.of();
     private int committedIn;
@@ -47,19 +48,19 @@ final class RoutingWatermark implements AutoCloseable {
     private int reachedGeneration;
     private Generations generations;
 
-    RoutingWatermark(EdgeRuntime runtime, DeliveryProgress progress, Generations generations) {
+    RoutingWatermark(EdgeRuntime runtime, Supplier<LogPosition> dispatched, Generations generations) {
         EdgeConfig config = runtime.config();
-        this.admin = Admin.create(config.kafka().base(runtime.clientId("watermark")));
+        this.admin = runtime.admin();
         this.topics = config.topics();
         this.deliveries = new TopicPartition(topics.deliveries(config.edge()), 0);
-        this.progress = progress;
+        this.dispatched = dispatched;
         this.generations = generations;
     }
 
     /** Looks how far routing has come; waits for Kafka's answer, some seconds at most. */
     void refresh(Generations now) throws InterruptedException {
         generations = now;
-        if (end >= 0 && !progress.hasRead(end)) {
+        if (end >= 0 && dispatched.get().offset() < end) {
             return;
         }
         if (end >= 0) {
@@ -77,7 +78,7 @@ final class RoutingWatermark implements AutoCloseable {
             committed = next;
             committedIn = now.current().number();
             end = last.offset();
-            if (progress.hasRead(end)) {
+            if (dispatched.get().offset() >= end) {
                 reached();
             }
         } catch (ExecutionException | TimeoutException e) {
@@ -113,15 +114,10 @@ final class RoutingWatermark implements AutoCloseable {
             if (generation.number() == position.generation()) {
                 int partition =
                         Partitions.partitionOf(entity.getBytes(StandardCharsets.UTF_8), generation.partitions());
-                return progress.isPast(generation.number(), partition, position.offset())
+                return dispatched.get().watermarks().covers(generation.number(), partition, position.offset())
                         || reached.getOrDefault(new Source(generation.number(), partition), 0L) > position.offset();
             }
         }
         return false;
-    }
-
-    @Override
-    public void close() {
-        admin.close(Duration.ofSeconds(1));
     }
 }

@@ -49,11 +49,6 @@ public final class CompactedTopicWriter {
         send(key, entry);
     }
 
-    /** Sends nothing for the key any more, whatever it has in Kafka; what is in flight may still arrive. */
-    public void forget(byte[] key) {
-        wanted.remove(ByteBuffer.wrap(key));
-    }
-
     /** Sends again what has failed. */
     public void retry() {
         for (Map.Entry<ByteBuffer, Desired> entry : List.copyOf(wanted.entrySet())) {

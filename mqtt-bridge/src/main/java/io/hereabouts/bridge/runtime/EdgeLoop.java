@@ -2,6 +2,7 @@ package io.hereabouts.bridge.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -66,6 +67,15 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         return !thread.isShutdown();
     }
 
+    /** Logs if a stage fails that nobody waits for, as {@link #execute} does for a task. */
+    public static void watch(CompletionStage<?> stage) {
+        var unused = stage.whenComplete((value, failure) -> {
+            if (failure != null) {
+                LOG.error("Unexpected error on the edge's thread; continuing", failure);
+            }
+        });
+    }
+
     private static void guarded(Runnable task) {
         try {
             task.run();
@@ -74,7 +84,8 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         }
     }
 
-    private static Thread daemon(Runnable task, String name) {
+    /** A thread that does not keep the JVM alive; not started. */
+    public static Thread daemon(Runnable task, String name) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;

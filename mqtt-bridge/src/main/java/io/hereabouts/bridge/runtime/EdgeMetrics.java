@@ -20,9 +20,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * The edge's counters: {@code hereabouts.edge.*}. HiveMQ's own counter of dropped messages also counts the publications
- * that the edge has taken. All are registered at 0, because Prometheus' {@code increase()} does not see the first
- * count of a new series. Thread-safe.
+ * The edge's counters: {@code hereabouts.edge.*}. All are registered at 0, because Prometheus' {@code increase()} does
+ * not see the first count of a new series. Thread-safe.
  */
 public final class EdgeMetrics {
 
@@ -58,12 +57,12 @@ public final class EdgeMetrics {
                 "connect",
                 "will_second_entity will_bad_entity will_unknown_entity will_too_large will_retained_full"
                         + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
-                        + " no_role takeover keys_unavailable busy many_failures bug");
-        refusals("connection", "expired not_admitted acl_changed slow taken_over takeover");
+                        + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug");
+        refusals("connection", "expired not_admitted acl_changed slow taken_over takeover too_large");
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized too_large unknown_entity retained_full kafka_down"
-                        + " dollar_topic stale_packet_id bug");
+                        + " dollar_topic  bug");
         refusals(
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"
@@ -72,13 +71,11 @@ public final class EdgeMetrics {
         register("ignored", "reason", "undecodable bug failed_batch fenced_owner no_subscription");
         register("leases.lost", "reason", "superseded expired");
         register("security.reloads", "outcome", "applied refused");
-        register("bridged", "direction", "out in");
+
         register("rerouted", "to", "member edge");
         register("statuses", "outcome", "sent not_sent");
-        register(
-                "reconciled",
-                "kind",
-                "unknown missing_in_broker unserved unserved_status claimed_elsewhere unsubscribed withdrawn");
+        register("reconciled", "kind", "unserved stale_session withdrawn");
+        register("sessions", "event", "resumed adopted released expired");
         register("retained.delivered", "qos", "0 1 2");
         register("wills", "outcome", "published dropped disconnected returned refused");
         registry.counter("hereabouts.edge.duplicates");
@@ -132,19 +129,15 @@ public final class EdgeMetrics {
         count("hereabouts.edge.retained.delivered", "qos", String.valueOf(qos));
     }
 
-    /**
-     * A message without entity between edges.
-     *
-     * @param direction out: this edge has brought it to Kafka; in: it came from there
-     */
-    public void bridged(String direction) {
-        count("hereabouts.edge.bridged", "direction", direction);
-    }
-
     /** A message that goes no further. */
     public void dropped(DropReason reason, int qos) {
+        dropped(reason, qos, 1);
+    }
+
+    /** So many messages that go no further. */
+    public void dropped(DropReason reason, int qos, int messages) {
         counter("hereabouts.edge.dropped", "reason", reason.tag(), "qos", String.valueOf(qos))
-                .increment();
+                .increment(messages);
     }
 
     /** A packet that was answered with an error. */
@@ -176,6 +169,11 @@ public final class EdgeMetrics {
     /** A client's subscriptions differed between broker, edge and Kafka, and have been reconciled. */
     public void reconciled(String kind) {
         count("hereabouts.edge.reconciled", "kind", kind);
+    }
+
+    /** A session has come from another edge, has gone to one, or has expired. */
+    public void session(String event) {
+        count("hereabouts.edge.sessions", "event", event);
     }
 
     /** The security file has changed. */

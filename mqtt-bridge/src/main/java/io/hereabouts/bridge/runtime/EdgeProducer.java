@@ -4,7 +4,6 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -88,20 +87,7 @@ public final class EdgeProducer implements AutoCloseable {
         void acknowledged(long offset, @Nullable Exception failure);
     }
 
-    /** Sends a record; completes, on a thread of the producer or on this one, when Kafka has it or has failed. */
-    public CompletableFuture<Void> send(String topic, int partition, byte[] key, byte @Nullable [] value) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        send(new ProducerRecord<>(topic, partition, key, value), (offset, failure) -> {
-            if (failure == null) {
-                done.complete(null);
-            } else {
-                done.completeExceptionally(failure);
-            }
-        });
-        return done;
-    }
-
-    /** Sends a record, and reports its offset, too. */
+    /** Sends a record, and reports the outcome on a thread of the producer or on this one. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback says it all
     public void send(ProducerRecord<byte[], byte[]> record, Acknowledged done) {
         try {

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param publications gives up after {@code edge.publish-timeout}
  * @param qos2 never gives up, because a QoS 2 PUBLISH can no longer be refused once it was accepted
- * @param control for what the edge records of itself and of its clients
+ * @param control for the edge's lease and interests
  * @param kafkaDown whether Kafka is known not to answer {@code publications} and {@code control}
  */
 public record EdgeProducers(
@@ -25,13 +25,8 @@ public record EdgeProducers(
         KafkaConnection kafka = runtime.config().kafka();
         TopicCatalogue topics = runtime.config().topics();
         Duration timeout = runtime.config().timing().publishTimeout();
-        List<String> published = List.of(
-                topics.at(generations.published()).publications(),
-                topics.retained(),
-                topics.messages(),
-                topics.retainedMessages());
-        List<String> control =
-                List.of(topics.interests(), topics.subscriptions(), topics.wills(), topics.sessions(), topics.edges());
+        List<String> published = List.of(topics.at(generations.published()).publications(), topics.retained());
+        List<String> control = List.of(topics.interests(), topics.edges());
         KafkaHealth health = new KafkaHealth();
         runtime.checkReadiness(() -> health.isDown()
                 ? Optional.of("Kafka does not answer: publications with an entity are refused")

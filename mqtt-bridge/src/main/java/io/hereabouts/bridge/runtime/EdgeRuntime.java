@@ -6,11 +6,11 @@ import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.ops.Started;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,6 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 
 /**
  * The life cycle that the features of an edge plug into. While it is constructed, a feature registers its timers,
@@ -48,7 +49,8 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     private final EdgeMetrics metrics;
     private final Clock clock;
     private final EdgeLoop loop;
-    private final String runId = UUID.randomUUID().toString();
+    private final Admin admin;
+    private final String runId = Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX);
     private final Started owned = new Started();
     private final List<Runnable> beforeClients = new CopyOnWriteArrayList<>();
     private final List<Runnable> afterStart = new CopyOnWriteArrayList<>();
@@ -58,6 +60,7 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     private final List<Supplier<Optional<String>>> readiness = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> fenced = new CompletableFuture<>();
     private final CompletableFuture<String> end = new CompletableFuture<>();
+    private volatile boolean vacant;
 
     /** Starts the edge's thread. */
     public EdgeRuntime(EdgeConfig config, MeterRegistry registry, Clock clock) {
@@ -65,6 +68,8 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         this.metrics = new EdgeMetrics(registry);
         this.clock = clock;
         this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + config.edge()));
+        this.admin = Admin.create(config.kafka().base(clientId("admin")));
+        owned.add(() -> admin.close(Duration.ZERO));
     }
 
     public EdgeConfig config() {
@@ -134,6 +139,11 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         return own(TopicReader.open(config.kafka().consumer(clientId(part))));
     }
 
+    /** The edge's Kafka admin client. */
+    public Admin admin() {
+        return admin;
+    }
+
     /** Starts the follower now, includes it in the edge's health, and closes it with the edge. */
     public void follow(TopicFollower follower) {
         watch(own(follower));
@@ -182,6 +192,16 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     /** Whether Kafka has acknowledged all that the features record of their clients. For the edge's thread. */
     public boolean isFlushed() {
         return flushed.stream().allMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    /** The edge is closing, and has found that no session depends on it. */
+    public void vacate() {
+        vacant = true;
+    }
+
+    /** Whether the edge may leave the cluster for good; see {@link #vacate}. */
+    public boolean isVacant() {
+        return vacant;
     }
 
     /**

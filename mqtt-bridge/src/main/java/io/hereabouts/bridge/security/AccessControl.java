@@ -160,21 +160,6 @@ public final class AccessControl implements AutoCloseable {
         return timer.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Runs something again and again. */
-    public void every(Duration period, Runnable task) {
-        var unused = timer.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        task.run();
-                    } catch (RuntimeException e) {
-                        LOG.error("Unexpected error in access control; continuing", e);
-                    }
-                },
-                period.toMillis(),
-                period.toMillis(),
-                TimeUnit.MILLISECONDS);
-    }
-
     private void reloadIfChanged() {
         try {
             byte[] file = Files.readAllBytes(settings.file());

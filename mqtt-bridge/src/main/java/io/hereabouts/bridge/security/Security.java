@@ -62,6 +62,11 @@ public final class Security {
         return audit;
     }
 
+    /** The user that a client id belongs to, an empty name for all anonymous clients; empty if anybody may take it. */
+    public Optional<String> owner(Optional<String> user) {
+        return access.filter(AccessControl::isSameUserOnly).map(file -> user.orElse(""));
+    }
+
     /** False only if unknown entities are refused and the world does not have this one. */
     public boolean isKnown(EntityId entity) {
         return !strictEntities || entities.exists(entity);

@@ -1,142 +1,133 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.Broker;
-import io.hereabouts.bridge.neighborhood.StatusTopics;
-import io.hereabouts.bridge.runtime.EdgeProducers;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.delivery.Backlog;
+import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.runtime.SessionListener;
-import io.hereabouts.bridge.security.Audit;
+import io.hereabouts.bridge.runtime.Futures;
+import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.SubscriptionService;
-import io.hereabouts.bridge.subscription.Subscriptions;
-import io.hereabouts.schemas.kafka.Generations;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Follows the sessions of an edge's clients from CONNECT to their end, and makes sure that a client id has one session
- * among all edges. The public methods are thread-safe and move onto the edge's thread themselves.
+ * Runs the sessions of an edge: restores them at its start, follows their connections, and drains them when it stops.
+ * The methods are thread-safe and move onto the edge's thread themselves, unless they say otherwise.
  */
 public final class Sessions {
 
-    /** Offline clients that are looked up in one sweep. */
-    private static final int SWEEP_BATCH = 1_000;
+    private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final EdgeRuntime runtime;
-    private final Broker broker;
-    private final StoredClaims stored;
-    private final SessionEvents events;
-    private final Claims claims;
-    private int sweptUpTo;
+    private final BooleanSupplier kafkaDown;
+    private final SessionCoordinator sessions;
+    private volatile boolean draining;
 
-    /** @param stored the claims that Kafka had when the edge started */
+    /** Returns when the sessions of an earlier run are restored. */
     public Sessions(
             EdgeRuntime runtime,
-            EdgeProducers producers,
+            SessionTopic topic,
+            SessionFeatures features,
             Broker broker,
-            Audit audit,
-            StoredClaims stored,
-            SessionEvents events) {
+            BooleanSupplier kafkaDown) {
+        EdgeConfig config = runtime.config();
+        EdgeContext edge = new EdgeContext(
+                topic.peers(), runtime.runId(), runtime.loop(), runtime.clock(), runtime.metrics(), config.timing());
         this.runtime = runtime;
-        this.broker = broker;
-        this.stored = stored;
-        this.events = events;
-        this.claims = SessionOwnership.start(runtime, producers.control(), broker, audit, events);
-        runtime.every(EdgeRuntime.SWEEP, this::sweep);
-        if (!runtime.config().persistsSessions()) {
-            runtime.onClose(() -> events.clients().forEach(client -> events.sessionEnded(client, runtime.now())));
-        }
+        this.kafkaDown = kafkaDown;
+        this.sessions = new SessionCoordinator(edge, features, topic.openWriter(), broker, kafkaDown);
+        runtime.onFenced(sessions.writer::abandon);
+        CompletableFuture.runAsync(sessions::recover, runtime.loop()).join();
+        topic.follow(sessions::read);
+        runtime.own(this::stop);
+
+        var recovery = new BrokerRecovery(
+                edge,
+                sessions,
+                features.subscriptions(),
+                broker,
+                config.mqtt().security().isPresent());
+        runtime.beforeClients(() -> Futures.await(recovery.run(), START_TIMEOUT, "reconcile HiveMQ's sessions"));
+        runtime.every(EdgeRuntime.TICK, sessions::tick);
+        runtime.every(Peers.ROUND, sessions::endRound);
+        runtime.beforeClose(this::drain);
+        runtime.checkReadiness(() -> draining ? Optional.of("it is stopping") : Optional.empty());
+        Outboxes outboxes = features.deliveries().outboxes();
+        runtime.sampledGauge("hereabouts.edge.sessions.owned", sessions.claims::size);
+        runtime.sampledGauge("hereabouts.edge.in.flight", () -> outboxes.total(Backlog::inFlight));
+        runtime.sampledGauge("hereabouts.edge.queued", () -> outboxes.total(Backlog::waiting));
+        runtime.sampledGauge("hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
+    }
+
+    /** Completes with whether the client id belongs to another user, on this edge or any other. */
+    public CompletableFuture<Boolean> belongsToAnother(String client, String user) {
+        return runtime.loop().submit(() -> sessions.belongsToAnother(client, user));
+    }
+
+    /** A connection has been authenticated; it is accepted or refused later. */
+    public void connect(ClientConnection connection) {
+        runtime.loop().execute(() -> sessions.connect(connection));
+    }
+
+    /** The client has answered packets of its outbox. */
+    public void acknowledged(ClientConnection connection, List<Acknowledgement> acknowledgements) {
+        runtime.loop().execute(() -> sessions.acknowledged(connection, acknowledgements));
     }
 
     /**
-     * Publishes the wills that a killed run of this edge has left, and reads the claims of all edges. To be called with
-     * the edge's lease, before there are clients.
+     * A connection has ended, accepted or not.
      *
-     * @throws IllegalStateException if Kafka is unavailable
+     * @param normal whether by a DISCONNECT with reason 0x00
+     * @param expirySeconds how long its session lasts from now on
      */
-    public static StoredClaims recover(EdgeRuntime runtime, Generations generations) throws InterruptedException {
-        return CrashRecovery.run(runtime, generations);
+    public void closed(ClientConnection connection, boolean normal, long expirySeconds) {
+        runtime.loop().execute(() -> sessions.closed(connection, normal, expirySeconds));
     }
 
-    /** Keeps the broker's subscriptions and the edge's reconciled, from before the first client on. */
-    public void reconcile(Subscriptions subscriptions, SubscriptionService service, StatusTopics statuses) {
-        new SubscriptionReconciler(runtime, broker, this, subscriptions, service, statuses).start();
+    /** For the edge's thread. */
+    public SubscriptionService.Storage storage() {
+        return sessions;
     }
 
-    /**
-     * The broker has accepted a connection.
-     *
-     * @param owner the user that the client id belongs to; null: anybody may take it
-     */
-    public void connected(SessionListener.Accepted connection, @Nullable String owner) {
-        runtime.loop().execute(() -> {
-            claims.connected(connection.client(), connection.connection(), owner);
-            events.connected(connection, runtime.now());
-        });
+    /** Interests may have become active. For the edge's thread. */
+    public void interestsChanged() {
+        sessions.interestsChanged();
     }
 
-    /** A connection has ended, accepted or not. */
-    public void closed(SessionListener.Closed connection) {
-        runtime.loop().execute(() -> {
-            claims.disconnected(
-                    connection.client(), connection.connection(), connection.sessionExpirySeconds(), runtime.now());
-            events.closed(connection, runtime.now());
-        });
+    private void drain() {
+        draining = true;
+        runtime.loop().execute(sessions::drain);
+        var unused = await(sessions::isDrained);
     }
 
-    /** The user that the client id belonged to when the edge started; empty: nobody knows, or anybody may take it. */
-    public Optional<String> ownerAtStart(String client) {
-        return Optional.ofNullable(stored.user(client));
-    }
-
-    /**
-     * The broker has sessions of these clients from an earlier run. For the edge's thread.
-     *
-     * @return those that have connected to another edge meanwhile
-     */
-    Set<String> restore(Set<String> clients) {
-        events.table().restore(clients);
-        claims.restored(clients, stored);
-        return clients.stream().filter(stored::isElsewhere).collect(Collectors.toSet());
-    }
-
-    /** The client's session has ended. For the edge's thread. */
-    void ended(String client) {
-        events.sessionEnded(client, runtime.now());
-        claims.sessionEnded(client);
-    }
-
-    /** Finds the sessions that have expired, which HiveMQ does not report. */
-    private void sweep() {
-        if (!broker.isRunning()) {
-            return;
-        }
-        Set<String> offline = events.clients();
-        offline.addAll(claims.offlineClients());
-        offline.removeIf(events.table()::isConnected);
-        List<String> batch = nextBatch(List.copyOf(offline));
-        // HiveMQ reads its store on the calling thread, which the edge's thread must not wait for
-        var unused = CompletableFuture.runAsync(() -> batch.forEach(this::endIfExpired));
-    }
-
-    private List<String> nextBatch(List<String> offline) {
-        int from = offline.size() <= SWEEP_BATCH || sweptUpTo >= offline.size() ? 0 : sweptUpTo;
-        sweptUpTo = Math.min(offline.size(), from + SWEEP_BATCH);
-        return offline.subList(from, sweptUpTo);
-    }
-
-    private void endIfExpired(String client) {
-        broker.hasSession(client).thenAccept(exists -> {
-            if (!exists) {
-                runtime.loop().execute(() -> {
-                    if (!events.table().isConnected(client)) {
-                        ended(client);
-                    }
-                });
+    /** When the broker and the readers of deliveries have stopped. */
+    @SuppressWarnings("FutureReturnValueIgnored") // both futures are awaited
+    private void stop() {
+        runtime.loop().execute(sessions::closeAll);
+        var unused = await(sessions::isDrained);
+        CompletableFuture<Void> stored =
+                runtime.loop().submit(sessions.writer::stop).join();
+        if (await(stored::isDone)) {
+            if (runtime.loop().submit(sessions::isVacant).join()) {
+                runtime.vacate();
             }
-        });
+        } else if (!runtime.isFenced()) {
+            LOG.warn("Kafka has not taken the last checkpoint; the last deliveries will be duplicated");
+        }
+        runtime.loop().execute(sessions.writer::abandon);
+    }
+
+    private boolean await(BooleanSupplier condition) {
+        return runtime.await(
+                        () -> condition.getAsBoolean() || runtime.isFenced() || kafkaDown.getAsBoolean(), STOP_TIMEOUT)
+                && runtime.loop().submit(condition::getAsBoolean).join();
     }
 }

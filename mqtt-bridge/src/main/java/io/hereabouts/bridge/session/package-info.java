@@ -1,4 +1,4 @@
-/** Sessions: their events, their ownership among edges, and reconciliation with the broker. */
+/** Sessions in Kafka: connects, commits, and the hand-over between edges. */
 @NullMarked
 package io.hereabouts.bridge.session;
 

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.shared;
 
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ final class RerouteWriter {
 
     /** Brings a publication to the router again. */
     public interface Sink {
-        CompletableFuture<Void> reroute(int qos, EntityId entity, byte[] publication, RerouteHeader header);
+        CompletableFuture<Void> reroute(int qos, String key, byte[] publication, RerouteHeader header);
     }
 
     private record Waiting(
@@ -46,10 +45,9 @@ final class RerouteWriter {
      * Sends a publication. Completes when Kafka has it, however long that takes; fails if Kafka can never have it, and
      * at QoS 0 if Kafka does not accept it at once.
      */
-    public CompletableFuture<Void> reroute(int qos, EntityId entity, byte[] publication, RerouteHeader header) {
+    public CompletableFuture<Void> reroute(int qos, String key, byte[] publication, RerouteHeader header) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        waiting.add(
-                new Waiting(publication.length, qos > 0, () -> sink.reroute(qos, entity, publication, header), done));
+        waiting.add(new Waiting(publication.length, qos > 0, () -> sink.reroute(qos, key, publication, header), done));
         pump();
         return done;
     }

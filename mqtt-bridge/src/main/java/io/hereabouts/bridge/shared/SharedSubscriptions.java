@@ -1,78 +1,153 @@
 package io.hereabouts.bridge.shared;
 
-import io.hereabouts.bridge.delivery.BackpressureBudget;
-import io.hereabouts.bridge.delivery.Deliveries;
 import io.hereabouts.bridge.delivery.DeliveryInterceptor;
-import io.hereabouts.bridge.delivery.OutboundPublish;
+import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.delivery.FanOut;
+import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.delivery.Recipient;
+import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.publish.PublicationWriter;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
-import io.hereabouts.schemas.mqtt.DropReason;
-import java.time.Duration;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.interest.Group;
+import io.hereabouts.schemas.avro.EdgeCheckpoint;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
- * Reroutes publications for shared subscriptions that this edge cannot serve. An edge whose sessions end with it
- * drains first: its clients leave their groups, and what is still routed here is rerouted. Routers do not say when they
- * have noticed, so the drain ends when nothing has come for a while. Owned by the edge's thread once constructed.
+ * Finds another receiver for a publication of a shared subscription if the members at this edge do not get it. A router
+ * may choose this edge before it knows that the last member has left, or while all members are offline: then the
+ * publication is rerouted, through Kafka, to another edge of the group, if there is one. What a member had not
+ * acknowledged when its session ended goes to another member here, or is rerouted. Has no I/O. Owned by the edge's
+ * thread.
  */
-public final class SharedSubscriptions implements DeliveryInterceptor, Deliveries.Reassigner {
+public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.Reassigner {
 
-    private static final Duration QUIET = Duration.ofSeconds(1);
-    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+    /** For so long after a restart, publications stay here even if all members are offline: they are reconnecting. */
+    private static final long RECONNECT_MILLIS = 30_000;
 
-    private final EdgeRuntime runtime;
-    private final SubscriptionStore store;
-    private final SharedSubscriptionDispatcher dispatcher;
-    private long busyAt;
+    private final Subscriptions subscriptions;
+    private final SessionTable sessions;
+    private final EdgeMetrics metrics;
+    private final Rerouter rerouter;
+    private final GroupFailovers failovers;
+    private final long reconnectedAt;
 
-    public SharedSubscriptions(
+    SharedSubscriptions(
+            Subscriptions subscriptions,
+            SessionTable sessions,
+            EdgeMetrics metrics,
+            Rerouter rerouter,
+            GroupFailovers failovers,
+            long reconnectedAt) {
+        this.subscriptions = subscriptions;
+        this.sessions = sessions;
+        this.metrics = metrics;
+        this.rerouter = rerouter;
+        this.failovers = failovers;
+        this.reconnectedAt = reconnectedAt;
+    }
+
+    /** Starts the timers of an edge's shared subscriptions, and their drain. */
+    public static SharedSubscriptions start(
             EdgeRuntime runtime,
+            Peers peers,
             SessionTable sessions,
             SubscriptionStore store,
             PublicationWriter publications,
-            BackpressureBudget budget) {
-        RerouteWriter writer = new RerouteWriter(publications::reroute, runtime.loop());
-        this.runtime = runtime;
-        this.store = store;
-        this.dispatcher = new SharedSubscriptionDispatcher(
-                runtime.config().persistsSessions() ? runtime.now() : 0,
+            DeliveryLog logs) {
+        Rerouter rerouter = new Rerouter(new RerouteWriter(publications::reroute, runtime.loop()), runtime.metrics());
+        GroupFailovers failovers = new GroupFailovers(peers, store.subscriptions(), logs, rerouter, runtime.clock());
+        boolean restarted = peers.checkpoint(peers.self().value()).isPresent();
+        runtime.every(EdgeRuntime.TICK, () -> rerouter.tick(runtime.now()));
+        runtime.every(EdgeRuntime.TICK, failovers::tick);
+        runtime.beforeClose(new SharedDrain(runtime, store, rerouter)::await);
+        return new SharedSubscriptions(
                 store.subscriptions(),
-                sessions::isConnected,
-                writer,
-                budget,
-                runtime.metrics());
-        runtime.every(EdgeRuntime.TICK, writer::tick);
-        if (!runtime.config().persistsSessions()) {
-            runtime.beforeClose(this::drain);
+                sessions,
+                runtime.metrics(),
+                rerouter,
+                failovers,
+                restarted ? runtime.now() + RECONNECT_MILLIS : 0);
+    }
+
+    /**
+     * Reroutes a publication for groups that have no member here. If it was not rerouted before, also for groups of
+     * which no member is connected here.
+     */
+    @Override
+    public List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now) {
+        if (!subscriptions.hasGroups()) {
+            return handles;
         }
+        EdgeId edge = subscriptions.edge();
+        List<Long> here = new ArrayList<>(handles.size());
+        for (long handle : handles) {
+            Group group = subscriptions.group(handle);
+            if (group != null && !live && routed.ref().offset() < failovers.reroutedUpTo(edge.value(), handle)) {
+                continue;
+            }
+            if (group == null || isServedHere(handle, routed.message(), now)) {
+                here.add(handle);
+            } else {
+                var unused = rerouter.reroute(
+                        group.interestOf(edge), routed.message(), routed.ref().offset(), now);
+            }
+        }
+        return here;
+    }
+
+    private boolean isServedHere(long handle, Message message, long now) {
+        boolean stays = message.hops() > 0 || now < reconnectedAt;
+        return stays ? subscriptions.table().hasAny(handle) : hasConnectedMember(handle, message);
+    }
+
+    private boolean hasConnectedMember(long handle, Message message) {
+        boolean[] any = new boolean[1];
+        subscriptions
+                .table()
+                .forEachMatching(
+                        handle,
+                        message.publication().getTopic(),
+                        member -> any[0] |= sessions.isConnected(member.client()));
+        return any[0];
     }
 
     @Override
-    public List<Long> intercept(Routed routed, List<Long> handles, long now) {
-        return dispatcher.dispatch(routed, handles, now);
-    }
-
-    @Override
-    public List<OutboundPublish> reassign(OutboundPublish message, DropReason reason, long now) {
-        return dispatcher.reassign(message, reason, now);
-    }
-
-    private void drain() {
-        // once fenced, another process gets what is routed here
-        if (!runtime.isFenced() && runtime.loop().submit(this::leaveGroups).join()) {
-            var unused = runtime.await(this::isQuiet, DRAIN_TIMEOUT);
+    public CompletableFuture<Void> reassign(Recipient left, Message message, Consumer<Recipient> here, long now) {
+        Group group = Objects.requireNonNull(left.group());
+        if (!hasConnectedMember(group.handle(), message)) {
+            return rerouter.reroute(group.interestOf(subscriptions.edge()), message, Rerouter.NO_OFFSET, now);
         }
+        metrics.rerouted("member");
+        FanOut.expand(subscriptions.table(), List.of(group.handle()), message, sessions::isConnected)
+                .forEach(here);
+        return CompletableFuture.completedFuture(null);
     }
 
-    private boolean leaveGroups() {
-        busyAt = runtime.now();
-        return !store.subscriptions().leaveGroups().isEmpty();
+    /** Completes when few enough publications are being rerouted for the edge to read on. */
+    public CompletableFuture<Void> capacity() {
+        return rerouter.capacity();
     }
 
-    private boolean isQuiet() {
-        busyAt = Math.max(busyAt, store.isFlushed() ? dispatcher.reroutedAt() : runtime.now());
-        return runtime.now() - busyAt >= QUIET.toMillis();
+    /** The lowest offset of the edge's deliveries that is being rerouted; {@link Long#MAX_VALUE} if there is none. */
+    public long lowestRerouting() {
+        return rerouter.lowestPending();
+    }
+
+    /** Adds to the edge's checkpoint what other edges need to stand in for it, and it for them. */
+    public void describe(EdgeCheckpoint.Builder checkpoint) {
+        checkpoint
+                .setGroups(List.copyOf(subscriptions.interestedGroups().keySet()))
+                .setFailovers(failovers.progress());
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
  * belongs to the task with the highest ownership epoch; records of a fenced task are ignored. An owner has loaded
  * everything before its epoch, which is the offset of its own record. Owned by one thread.
  */
-final class AppliedPositions {
+public final class AppliedPositions {
 
     private static final class Position {
         long owner = -1;

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * What a subscription demands of a publication besides its topic filter. Routers select candidates by
  * {@link #neighborhood}; the edge applies {@link #matches} to each. {@link ConstraintParser} makes one from a
- * SUBSCRIBE, and {@link SubscriptionRow} stores it. Immutable, with value equality.
+ * SUBSCRIBE, and {@link SubscriptionCodec} stores it. Immutable, with value equality.
  */
 public sealed interface Constraint {
 

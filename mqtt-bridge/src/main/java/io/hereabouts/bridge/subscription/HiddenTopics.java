@@ -32,7 +32,9 @@ public final class HiddenTopics {
      */
     public static final TopicFilter ACCESS = TopicFilter.parse(ROOT + "access");
 
-    private static final String ACL_DIGESTS = ROOT + "rights/";
+    /** A topic filter on which nobody publishes; it marks a session of the broker that Kafka has, or had. */
+    public static final String STORED = ROOT + "stored";
+
     private static final String NEIGHBORHOODS = ROOT + "n/";
 
     private HiddenTopics() {}
@@ -76,20 +78,6 @@ public final class HiddenTopics {
     /** True for topics below {@link #STATUS}. */
     public static boolean isStatus(String topic) {
         return topic.startsWith(STATUS);
-    }
-
-    /**
-     * A topic filter on which nobody publishes; it marks a session with its user and the client's ACL.
-     *
-     * @param digest of user and ACL
-     */
-    public static String aclDigest(String digest) {
-        return ACL_DIGESTS + digest;
-    }
-
-    /** True for what {@link #aclDigest} makes. */
-    public static boolean isAclDigest(String topicFilter) {
-        return topicFilter.startsWith(ACL_DIGESTS);
     }
 
     /**

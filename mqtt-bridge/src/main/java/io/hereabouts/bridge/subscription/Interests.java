@@ -1,9 +1,11 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,13 +22,6 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class Interests {
-
-    /** Where requests go; they must arrive in order. */
-    interface Requests {
-        void request(Interest interest, String descriptor, long requestId);
-
-        void withdraw(Interest interest);
-    }
 
     /** Notified once, then forgotten; it may call back. */
     interface Waiter {
@@ -48,6 +43,7 @@ final class Interests {
         long requestId;
         long sentAt;
         long pauseMillis;
+        boolean refused;
 
         /** By generation, the positions at which its resolver has written the interest. */
         final Map<Integer, List<Position>> answers = new HashMap<>();
@@ -60,17 +56,18 @@ final class Interests {
         }
     }
 
-    private final Requests requests;
+    private final Subscriptions.Requests requests;
     private final AppliedPositions applied;
     private final long retryMillis;
     private final Map<Interest, State> states = new HashMap<>();
     private final Map<Long, Interest> requested = new LinkedHashMap<>();
+    private final Map<Long, Group> groups = new HashMap<>();
     private List<Integer> generations;
     private long lastRequestId;
 
     /** @param firstRequestId request ids grow from here; it must not repeat those of an earlier run */
     Interests(
-            Requests requests,
+            Subscriptions.Requests requests,
             AppliedPositions applied,
             List<Integer> generations,
             long retryMillis,
@@ -88,7 +85,9 @@ final class Interests {
      */
     void acquire(Interest interest, String descriptor, long now, @Nullable Waiter waiter) {
         State state = states.computeIfAbsent(interest, i -> new State(descriptor));
-        state.holders++;
+        if (state.holders++ == 0 && interest.isShared()) {
+            groups.put(interest.group().handle(), interest.group());
+        }
         if (isActive(state)) {
             if (waiter != null) {
                 waiter.active();
@@ -122,6 +121,9 @@ final class Interests {
         }
         if (--state.holders == 0) {
             states.remove(interest);
+            if (interest.isShared()) {
+                groups.remove(interest.group().handle());
+            }
             requested.remove(state.requestId);
             requests.withdraw(interest);
         }
@@ -175,7 +177,8 @@ final class Interests {
         if (state == null || !generations.contains(generation)) {
             return;
         }
-        if (reasonCode != ReasonCode.SUCCESS) {
+        state.refused = reasonCode != ReasonCode.SUCCESS;
+        if (state.refused) {
             List<Waiter> waiters = List.copyOf(state.waiters);
             state.waiters.clear();
             waiters.forEach(w -> w.refused(reasonCode, reason));
@@ -251,6 +254,21 @@ final class Interests {
     /** The neighborhoods that are held or asked for. */
     Set<NeighborhoodId> neighborhoods() {
         return states.keySet().stream().map(Interest::neighborhood).collect(Collectors.toSet());
+    }
+
+    /** Whether there is nothing to wait for: the interest is active, or the resolver refuses it. */
+    boolean isSettled(Interest interest) {
+        State state = states.get(interest);
+        return state == null || state.refused || isActive(state);
+    }
+
+    boolean contains(Interest interest) {
+        return states.containsKey(interest);
+    }
+
+    /** The groups of the shared interests, by their handles; a view. */
+    Map<Long, Group> groups() {
+        return Collections.unmodifiableMap(groups);
     }
 
     int size() {

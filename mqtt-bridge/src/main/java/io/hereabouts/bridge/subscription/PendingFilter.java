@@ -3,15 +3,16 @@ package io.hereabouts.bridge.subscription;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * One topic filter of a SUBSCRIBE, from the packet's arrival to its SUBACK.
  *
  * @param verdict completes, never exceptionally, when the broker may store the topic filter or has to refuse it
- * @param beforeSuback gets on the edge's thread whether the broker has stored it; empty if the edge does not care
+ * @param finish gets on the edge's thread whether the broker has stored it, and returns what is to follow the SUBACK;
+ *     empty if the edge does not care
  */
-public record PendingFilter(CompletableFuture<Verdict> verdict, Optional<Consumer<Boolean>> beforeSuback) {
+public record PendingFilter(CompletableFuture<Verdict> verdict, Optional<Function<Boolean, Runnable>> finish) {
 
     /** The reason code and reason string for a topic filter. */
     public record Verdict(ReasonCode code, String reason) {

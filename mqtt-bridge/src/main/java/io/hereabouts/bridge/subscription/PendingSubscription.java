@@ -24,7 +24,8 @@ final class PendingSubscription {
 
     enum State {
         REQUESTED,
-        STORING_ROW,
+        /** Its interest is active, and its session is catching up. */
+        ACTIVE,
         READY,
         DONE
     }

@@ -57,6 +57,11 @@ public record Subscription(
         return name().isPresent();
     }
 
+    /** False for a plain subscription to topics that begin with {@code $}: no publication is routed to it. */
+    public boolean isRouted() {
+        return isHidden() || !topicFilter.value().startsWith("$");
+    }
+
     /** Whether it is shared: its client belongs to a group, of which one member gets what matches. */
     public boolean isShared() {
         return !share.isNone();

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 public interface SubscriptionListener {
 
     /**
-     * The subscription is served from now on; its SUBACK has not been sent yet. Not called for a subscription that is
-     * restored after a restart.
+     * The subscription is served, and its SUBACK is on its way. Not called for a subscription that is restored.
      *
      * @param replaced the subscription with the same key that it replaces
      */

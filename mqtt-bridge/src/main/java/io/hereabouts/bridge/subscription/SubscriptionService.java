@@ -4,31 +4,44 @@ import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.subscription.PendingFilter.Verdict;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
-/** Executes SUBSCRIBE and UNSUBSCRIBE on the edge's thread. Thread-safe but for {@link #serve}; nothing blocks. */
+/** Executes SUBSCRIBE and UNSUBSCRIBE on the edge's thread. Thread-safe ; nothing blocks. */
 public final class SubscriptionService {
 
     /** How long the SUBACK of a plain subscription waits for resolver and routers. */
     private static final Duration PLAIN_TIMEOUT = Duration.ofSeconds(2);
 
+    /** The sessions that subscriptions belong to. Called on the edge's thread. */
+    public interface Storage {
+        /** Whether this is the number of the client's present connection. */
+        boolean isCurrent(String client, long connection);
+
+        /** Completes when Kafka has the client's session as it is now, or does not answer in time. */
+        CompletableFuture<Void> store(String client);
+    }
+
     private final EdgeRuntime runtime;
     private final BooleanSupplier kafkaDown;
     private final Subscriptions subscriptions;
+    private final Storage sessions;
     private final List<SubscriptionListener> listeners;
 
     public SubscriptionService(
             EdgeRuntime runtime,
             BooleanSupplier kafkaDown,
             Subscriptions subscriptions,
+            Storage sessions,
             List<SubscriptionListener> listeners) {
+        this.sessions = sessions;
         this.runtime = runtime;
         this.kafkaDown = kafkaDown;
         this.subscriptions = subscriptions;
@@ -41,15 +54,20 @@ public final class SubscriptionService {
      *
      * @param timeout after which one with a constraint is refused
      */
-    public PendingFilter subscribe(Subscription wanted, Duration timeout) {
+    public PendingFilter subscribe(Subscription wanted, long connection, Duration timeout) {
         long plainMillis = kafkaDown.getAsBoolean() ? 0 : Math.min(timeout.toMillis(), PLAIN_TIMEOUT.toMillis());
         long millis = wanted.isHidden() ? timeout.toMillis() : plainMillis;
         CompletableFuture<Verdict> verdict = new CompletableFuture<>();
         // set by one task of the edge's thread, and read by a later one
         AtomicReference<PendingSubscription> pending = new AtomicReference<>();
-        runtime.loop()
-                .execute(() -> pending.set(subscriptions.begin(wanted, runtime.now(), millis, completing(verdict))));
-        return new PendingFilter(verdict, Optional.of(stored -> finish(Objects.requireNonNull(pending.get()), stored)));
+        runtime.loop().execute(() -> {
+            if (sessions.isCurrent(wanted.client(), connection)) {
+                pending.set(subscriptions.begin(wanted, runtime.now(), millis, completing(verdict)));
+            } else {
+                verdict.complete(new Verdict(ReasonCode.QUOTA_EXCEEDED, "the client is gone"));
+            }
+        });
+        return new PendingFilter(verdict, Optional.of(stored -> finish(pending.get(), stored)));
     }
 
     private PendingSubscription.Outcome completing(CompletableFuture<Verdict> verdict) {
@@ -67,54 +85,60 @@ public final class SubscriptionService {
         };
     }
 
-    private void finish(PendingSubscription pending, boolean stored) {
-        Subscription replaced = subscriptions.table().get(pending.wanted().key());
+    private Runnable finish(@Nullable PendingSubscription pending, boolean stored) {
+        if (pending == null) {
+            return () -> {};
+        }
+        Subscription wanted = pending.wanted();
+        Subscription replaced = subscriptions.table().get(wanted.key());
         if (!stored) {
             subscriptions.abort(pending, "HiveMQ has refused the subscription");
-        } else if (subscriptions.commit(pending)) {
-            listeners.forEach(listener -> listener.subscribed(pending.wanted(), replaced));
         }
-    }
-
-    /** Serves a plain subscription that the broker has stored. For the edge's thread. */
-    public void serve(Subscription plain) {
-        Subscription replaced = subscriptions.table().get(plain.key());
-        subscriptions.addPlain(plain, runtime.now());
-        listeners.forEach(listener -> listener.subscribed(plain, replaced));
+        boolean served = subscriptions.commit(pending);
+        return () -> {
+            if (served && wanted.equals(subscriptions.table().get(wanted.key()))) {
+                listeners.forEach(listener -> listener.subscribed(wanted, replaced));
+            }
+        };
     }
 
     /**
-     * Applies the broker's answer to a SUBSCRIBE.
+     * Applies the broker's answer to a SUBSCRIBE, and stores the session.
      *
      * @param stored whether the broker has stored the topic filter at an index
-     * @param sendSuback run on the edge's thread afterwards, whatever happens
+     * @param sendSuback run on the edge's thread afterwards
      */
-    public void acknowledge(List<PendingFilter> filters, IntPredicate stored, Runnable sendSuback) {
+    public void acknowledge(String client, List<PendingFilter> filters, IntPredicate stored, Runnable sendSuback) {
         runtime.loop().execute(() -> {
-            try {
-                for (int i = 0; i < filters.size(); i++) {
-                    boolean granted = stored.test(i);
-                    filters.get(i).beforeSuback().ifPresent(task -> task.accept(granted));
-                }
-            } finally {
-                sendSuback.run();
+            List<Runnable> notifications = new ArrayList<>();
+            for (int i = 0; i < filters.size(); i++) {
+                boolean granted = stored.test(i);
+                filters.get(i).finish().ifPresent(finish -> notifications.add(finish.apply(granted)));
             }
+            var unused = sessions.store(client).thenRun(() -> {
+                sendSuback.run();
+                notifications.forEach(Runnable::run);
+            });
         });
     }
 
     /**
-     * Removes subscriptions of a client; completes with those that it had.
+     * Removes subscriptions of a client, and stores its session; completes with those that it had.
      *
      * @param names only those with one of these {@linkplain Constraint#name names}; all if empty
      */
     public CompletableFuture<List<Subscription>> unsubscribe(
-            String client, List<String> topicFilters, List<String> names) {
+            String client, long connection, List<String> topicFilters, List<String> names) {
         Set<String> filters = Set.copyOf(topicFilters);
         return runtime.loop()
                 .submit(() -> subscriptions.remove(subscriptions.table().ofClient(client).stream()
+                        .filter(s -> sessions.isCurrent(client, connection))
                         .filter(s -> filters.contains(s.filter().text()))
-                        .filter(s -> names.isEmpty() || names.contains(s.name().orElse("")))
+                        .filter(s -> names.isEmpty()
+                                || HiddenTopics.isStatus(s.filter().text())
+                                || names.contains(s.name().orElse("")))
                         .map(Subscription::key)
-                        .toList()));
+                        .toList()))
+                .thenComposeAsync(removed -> sessions.store(client).thenApply(stored -> removed), runtime.loop());
     }
 }

@@ -1,89 +1,80 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.EdgeProducer;
 import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.runtime.SessionListener;
-import io.hereabouts.model.interest.Group;
+import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.StoredInterest;
+import io.hereabouts.schemas.record.UndecodableException;
 import java.security.SecureRandom;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the edge's {@link Subscriptions} in Kafka: restores them at the start, retries what is unanswered, and removes
- * them with their sessions. Owned by the edge's thread once constructed.
+ * Connects the edge's {@link Subscriptions} to Kafka: retries what is unanswered, and withdraws what an earlier run has
+ * left. Owned by the edge's thread once constructed.
  */
-public final class SubscriptionStore implements SessionListener {
-
-    /**
-     * What an earlier run left.
-     *
-     * @param kept subscriptions that are served again
-     * @param groups that its clients shared: routers may go on choosing this edge for them for a while
-     */
-    public record Recovered(List<Subscription> kept, Set<Group> groups) {}
+public final class SubscriptionStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStore.class);
 
     private final EdgeRuntime runtime;
-    private final SubscriptionWriter writer;
+    private final InterestWriter writer;
     private final Subscriptions subscriptions;
 
-    /** @param recovered what an earlier run has left; it is served again when this returns */
+    /** @throws org.apache.kafka.common.KafkaException if Kafka is unavailable */
     public SubscriptionStore(
-            EdgeRuntime runtime, EdgeProducers producers, Generations generations, Recovered recovered) {
+            EdgeRuntime runtime, EdgeProducers producers, Generations generations, SessionTable sessions) {
         EdgeConfig config = runtime.config();
         this.runtime = runtime;
-        this.writer = new SubscriptionWriter(config.edge(), config.topics(), producers.control(), runtime.loop());
+        this.writer = new InterestWriter(runtime, producers.control());
         this.subscriptions = new Subscriptions(
                 config.edge(),
                 writer,
+                sessions,
                 generations.all().stream().map(Generation::number).toList(),
                 config.timing().retry().toMillis(),
                 new SecureRandom().nextLong() >>> 2);
         WithdrawnInterestReader withdrawn = WithdrawnInterestReader.follow(runtime);
-        CompletableFuture.runAsync(() -> restore(recovered), runtime.loop()).join();
-
+        List<StoredInterest> found = StoredInterest.find(config.kafka(), config.topics(), config.edge());
+        // by then the restored sessions hold theirs
+        runtime.beforeClients(() -> runtime.loop().execute(() -> found.forEach(this::withdrawUnlessHeld)));
         runtime.every(EdgeRuntime.TICK, () -> subscriptions.tick(runtime.now()));
-        runtime.every(config.timing().retry(), writer::retry);
         runtime.every(config.timing().reconcile(), () -> renew(withdrawn.stillWithdrawn()));
         runtime.sampledGauge("hereabouts.edge.subscriptions", subscriptions.table()::size);
         runtime.sampledGauge("hereabouts.edge.interests", subscriptions::interestCount);
         runtime.sampledGauge("hereabouts.edge.interests.waiting", subscriptions::waitingInterests);
-        runtime.onClose(subscriptions::abortAll);
         runtime.flushedWhen(this::isFlushed);
-    }
-
-    /**
-     * Removes from Kafka what an earlier run of this edge has left, but for the subscriptions of some clients.
-     *
-     * @throws IllegalStateException if Kafka is unavailable
-     */
-    public static Recovered recover(EdgeConfig config, EdgeProducer producer, Predicate<String> keep) {
-        return SubscriptionRecovery.run(config, producer, keep);
     }
 
     public Subscriptions subscriptions() {
         return subscriptions;
     }
 
-    /** Whether Kafka has acknowledged all interests and subscriptions. */
+    /** Whether Kafka has acknowledged all interests. */
     public boolean isFlushed() {
-        return writer.unacknowledged() == 0;
+        return writer.isFlushed();
     }
 
-    private void restore(Recovered recovered) {
-        recovered.groups().forEach(subscriptions::expect);
-        recovered.kept().forEach(subscription -> subscriptions.restore(subscription, runtime.now()));
+    private void withdrawUnlessHeld(StoredInterest stored) {
+        try {
+            Interest interest = Keys.parseInterest(stored.key().array());
+            if (interest.isShared()) {
+                // routers may go on choosing this edge for a while
+                subscriptions.expect(interest.group());
+            }
+            if (!subscriptions.holds(interest)) {
+                writer.withdraw(interest);
+            }
+        } catch (UndecodableException e) {
+            LOG.warn("Skipping an interest of an earlier run: {}", e.getMessage());
+        }
     }
 
     private void renew(Set<Interest> withdrawn) {
@@ -93,20 +84,5 @@ public final class SubscriptionStore implements SessionListener {
                 LOG.warn("Another process withdrew interest {}; requesting it again", interest);
             }
         }
-    }
-
-    @Override
-    public void offline(String client) {
-        subscriptions.abortAllOf(client);
-    }
-
-    @Override
-    public void sessionEnded(String client, long now) {
-        subscriptions.removeClient(client);
-    }
-
-    @Override
-    public Collection<String> clients() {
-        return subscriptions.table().clients();
     }
 }

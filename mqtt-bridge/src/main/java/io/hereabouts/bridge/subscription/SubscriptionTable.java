@@ -28,6 +28,7 @@ public final class SubscriptionTable {
     /** Shared subscriptions by neighborhood, because their handles are those of their groups. */
     private final Map<NeighborhoodId, Set<Subscription>> shared = new HashMap<>();
 
+    private final Map<String, Set<Subscription>> unrouted = new HashMap<>();
     private final ToLongFunction<Subscription> handles;
     private int size;
 
@@ -48,6 +49,11 @@ public final class SubscriptionTable {
             size++;
         } else {
             unlink(previous);
+        }
+        if (!subscription.isRouted()) {
+            unrouted.computeIfAbsent(subscription.client(), client -> new LinkedHashSet<>())
+                    .add(subscription);
+            return previous;
         }
         byHandle.computeIfAbsent(handles.applyAsLong(subscription), h -> new OfHandle())
                 .add(subscription);
@@ -124,16 +130,14 @@ public final class SubscriptionTable {
         }
     }
 
-    /** Clients that have a subscription. */
-    public Collection<String> clients() {
-        return List.copyOf(byClient.keySet());
+    /** The client's subscriptions that are not {@linkplain Subscription#isRouted routed}; a view. */
+    public Collection<Subscription> unroutedOf(String client) {
+        return unrouted.getOrDefault(client, Set.of());
     }
 
-    /** All of them; a copy. */
-    public List<Subscription> all() {
-        List<Subscription> all = new ArrayList<>(size);
-        byClient.values().forEach(ofClient -> all.addAll(ofClient.values()));
-        return all;
+    /** How many subscriptions the client has. */
+    public int countOf(String client) {
+        return byClient.getOrDefault(client, Map.of()).size();
     }
 
     public int size() {
@@ -141,6 +145,10 @@ public final class SubscriptionTable {
     }
 
     private void unlink(Subscription subscription) {
+        unrouted.computeIfPresent(subscription.client(), (client, all) -> {
+            all.remove(subscription);
+            return all.isEmpty() ? null : all;
+        });
         long handle = handles.applyAsLong(subscription);
         shared.computeIfPresent(subscription.neighborhood(), (n, all) -> {
             all.remove(subscription);

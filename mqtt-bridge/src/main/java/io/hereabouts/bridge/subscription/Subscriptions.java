@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Interests.Position;
 import io.hereabouts.bridge.subscription.PendingSubscription.State;
 import io.hereabouts.model.interest.EdgeId;
@@ -15,38 +16,31 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes subscriptions active, and replaces an old one only when the new one is ready. The steps of a SUBSCRIBE are:
- * interest requested → resolved, and applied by every partition that the resolver named → row stored in Kafka →
- * subscription stored by the broker → served in place of the old one, whose interest is released → SUBACK. If a step
- * fails, those before it are rolled back, so that a refused replacement leaves the old subscription whole. A plain
- * subscription is granted even if its interest is not active in time, because the broker serves it with messages without
- * an entity meanwhile. Its row follows the SUBACK, because the broker keeps all that there is to know of it.
+ * interest requested → resolved, and applied by every partition that the resolver named → subscription stored by the
+ * broker → served in place of the old one, whose interest is released. If a step fails, those before it are rolled
+ * back, so that a refused replacement leaves the old subscription whole. A plain subscription is granted even if its
+ * interest is not active in time, because the broker serves it with messages without an entity meanwhile.
  *
- * <p>Has no I/O: side effects go to {@link Effects}, time is an argument in milliseconds. Owned by one thread.
+ * <p>A session that is catching up gets no new interest before it has: its old edge has nothing for that one, and its
+ * watermarks would drop what this edge has.
+ *
+ * <p>Has no I/O: side effects go to {@link Requests}, time is an argument in milliseconds. Owned by one thread.
  */
 public final class Subscriptions {
 
-    /** What is to be done in Kafka. Each kind must arrive in order and is retried by the receiver until it has. */
-    public interface Effects {
-        void requestInterest(Interest interest, String descriptor, long requestId);
+    /** Where interests go; they must arrive in order, and are retried by the receiver until they have. */
+    public interface Requests {
+        void request(Interest interest, String descriptor, long requestId);
 
-        void withdrawInterest(Interest interest);
-
-        /**
-         * @param stored to be called on the owning thread once Kafka has acknowledged the row or a later one under its
-         *     key
-         */
-        void storeRow(Subscription subscription, Runnable stored);
-
-        void dropRow(Subscription.Key key);
+        void withdraw(Interest interest);
     }
 
     private final EdgeId edge;
-    private final Effects effects;
+    private final SessionTable sessions;
 
     /** Visible to tests. */
     final AppliedPositions applied = new AppliedPositions();
@@ -63,27 +57,17 @@ public final class Subscriptions {
      * @param firstRequestId request ids grow from here; must not repeat those of an earlier run of this edge
      */
     public Subscriptions(
-            EdgeId edge, Effects effects, List<Integer> generations, long retryMillis, long firstRequestId) {
+            EdgeId edge,
+            Requests requests,
+            SessionTable sessions,
+            List<Integer> generations,
+            long retryMillis,
+            long firstRequestId) {
 
         this.edge = edge;
-        this.effects = effects;
+        this.sessions = sessions;
 
-        this.interests = new Interests(
-                new Interests.Requests() {
-                    @Override
-                    public void request(Interest interest, String descriptor, long requestId) {
-                        effects.requestInterest(interest, descriptor, requestId);
-                    }
-
-                    @Override
-                    public void withdraw(Interest interest) {
-                        effects.withdrawInterest(interest);
-                    }
-                },
-                applied,
-                generations,
-                retryMillis,
-                firstRequestId);
+        this.interests = new Interests(requests, applied, generations, retryMillis, firstRequestId);
     }
 
     /**
@@ -99,11 +83,7 @@ public final class Subscriptions {
         Interests.Waiter waiter = new Interests.Waiter() {
             @Override
             public void active() {
-                if (wanted.isHidden()) {
-                    storeRow(pendingSubscription);
-                } else {
-                    ready(pendingSubscription, "");
-                }
+                activated(pendingSubscription);
             }
 
             @Override
@@ -115,8 +95,12 @@ public final class Subscriptions {
                 }
             }
         };
-        boolean ambiguous = isAmbiguous(wanted);
         pending.put(pendingSubscription, waiter);
+        if (!wanted.isRouted()) {
+            ready(pendingSubscription, "");
+            return pendingSubscription;
+        }
+        boolean ambiguous = isAmbiguous(wanted);
         interests.acquire(
                 pendingSubscription.interest, wanted.constraint().canonicalText(), now, ambiguous ? null : waiter);
         if (ambiguous) {
@@ -150,11 +134,7 @@ public final class Subscriptions {
     private void serve(Subscription subscription) {
         Subscription previous = table.put(subscription);
         if (previous != null) {
-            rememberGroup(previous);
-            interests.release(previous.interest(edge), null);
-        }
-        if (!subscription.isHidden()) {
-            effects.storeRow(subscription, () -> {});
+            release(previous);
         }
     }
 
@@ -168,21 +148,43 @@ public final class Subscriptions {
         }
     }
 
-    /** Serves a plain subscription that the broker has without a SUBSCRIBE that this edge knows of. */
-    public void addPlain(Subscription subscription, long now) {
-        rememberGroup(subscription);
-        interests.acquire(subscription.interest(edge), "", now, null);
+    /** Serves a subscription of a restored session at once, and asks for its interest. */
+    public void restore(Subscription subscription, long now) {
+        acquire(subscription, now);
         serve(subscription);
     }
 
-    /**
-     * A subscription of an earlier run, whose row and interest are in Kafka. It is served at once; the interest is
-     * asked for anew, in case the resolver has not got it.
-     */
-    public void restore(Subscription subscription, long now) {
-        rememberGroup(subscription);
-        interests.acquire(subscription.interest(edge), subscription.constraint().canonicalText(), now, null);
-        table.put(subscription);
+    /** Holds the interest of a subscription without serving it, until {@link #release}. */
+    public void acquire(Subscription subscription, long now) {
+        if (subscription.isRouted()) {
+            rememberGroup(subscription);
+            interests.acquire(
+                    subscription.interest(edge), subscription.constraint().canonicalText(), now, null);
+        }
+    }
+
+    /** Undoes {@link #acquire}. */
+    public void release(Subscription subscription) {
+        if (subscription.isRouted()) {
+            rememberGroup(subscription);
+            interests.release(subscription.interest(edge), null);
+        }
+    }
+
+    /** Whether each interest of the client is active, or refused by the resolver. */
+    public boolean areSettled(String client) {
+        return table.ofClient(client).stream()
+                .allMatch(subscription -> interests.isSettled(subscription.interest(edge)));
+    }
+
+    /** Whether the interest is held or asked for. */
+    boolean holds(Interest interest) {
+        return interests.contains(interest);
+    }
+
+    /** The groups that this edge has an interest in, by their handles; a view. */
+    public Map<Long, Group> interestedGroups() {
+        return interests.groups();
     }
 
     /**
@@ -217,9 +219,7 @@ public final class Subscriptions {
             Subscription subscription = table.remove(key);
             if (subscription != null) {
                 removed.add(subscription);
-                rememberGroup(subscription);
-                effects.dropRow(key);
-                interests.release(subscription.interest(edge), null);
+                release(subscription);
             }
         }
         return removed;
@@ -238,11 +238,6 @@ public final class Subscriptions {
                 abort(pendingSubscription, "the client is gone");
             }
         }
-    }
-
-    /** The edge ends: all that was pending is taken back. */
-    public void abortAll() {
-        List.copyOf(pending.keySet()).forEach(pendingSubscription -> abort(pendingSubscription, "the edge ends"));
     }
 
     /** From now on an interest has to be active in these generations of the filters. */
@@ -277,9 +272,12 @@ public final class Subscriptions {
     public void tick(long now) {
         interests.tick(now);
         for (PendingSubscription pendingSubscription : List.copyOf(pending.keySet())) {
+            if (pendingSubscription.state == State.ACTIVE) {
+                activated(pendingSubscription);
+            }
             if (pendingSubscription.state != State.READY && now >= pendingSubscription.deadline) {
-                String waiting = pendingSubscription.state == State.STORING_ROW
-                        ? "Kafka has not acknowledged the subscription"
+                String waiting = pendingSubscription.state == State.ACTIVE
+                        ? "the session is catching up"
                         : interests.waitingFor(pendingSubscription.interest);
                 if (pendingSubscription.wanted.isHidden()) {
                     refuse(
@@ -293,13 +291,6 @@ public final class Subscriptions {
         }
     }
 
-    /** Clients whose SUBSCRIBE is pending. */
-    public Set<String> pendingClients() {
-        Set<String> clients = new LinkedHashSet<>();
-        pending.keySet().forEach(s -> clients.add(s.client()));
-        return clients;
-    }
-
     public EdgeId edge() {
         return edge;
     }
@@ -307,16 +298,6 @@ public final class Subscriptions {
     /** What is being served. */
     public SubscriptionTable table() {
         return table;
-    }
-
-    /** Whether the client has, or is about to have, what the broker keeps under this topic filter. */
-    public boolean isWanted(String client, String brokerFilter) {
-        return Stream.concat(
-                        table.ofClient(client).stream(),
-                        pending.keySet().stream()
-                                .map(PendingSubscription::wanted)
-                                .filter(wanted -> wanted.client().equals(client)))
-                .anyMatch(s -> s.brokerFilter().equals(brokerFilter));
     }
 
     private void rememberGroup(Subscription subscription) {
@@ -338,14 +319,6 @@ public final class Subscriptions {
     /** The group with this handle, if deliveries may come for one. */
     public @Nullable Group group(long handle) {
         return groups.get(handle);
-    }
-
-    /** Removes the shared subscriptions of all clients; to be called when the edge is about to end. */
-    public List<Subscription> leaveGroups() {
-        return remove(table.all().stream()
-                .filter(Subscription::isShared)
-                .map(Subscription::key)
-                .toList());
     }
 
     /** The neighborhood that a request is about; null if the request has been processed. */
@@ -399,20 +372,18 @@ public final class Subscriptions {
                         .anyMatch(other -> !other.wanted.isShared() && other.wanted.handle() == handle);
     }
 
-    private void storeRow(PendingSubscription pendingSubscription) {
-        if (pendingSubscription.state != State.REQUESTED) {
-            return;
+    private void activated(PendingSubscription pendingSubscription) {
+        Subscription wanted = pendingSubscription.wanted;
+        Subscription present = table.get(wanted.key());
+        if (!sessions.isCatchingUp(wanted.client()) || (present != null && present.isServedAs(wanted))) {
+            ready(pendingSubscription, "");
+        } else {
+            pendingSubscription.state = State.ACTIVE;
         }
-        pendingSubscription.state = State.STORING_ROW;
-        effects.storeRow(pendingSubscription.wanted, () -> {
-            if (pendingSubscription.state == State.STORING_ROW) {
-                ready(pendingSubscription, "");
-            }
-        });
     }
 
     private void grantInactive(PendingSubscription plain, String cause) {
-        if (plain.state == State.REQUESTED) {
+        if (plain.state == State.REQUESTED || plain.state == State.ACTIVE) {
             interests.stopWaiting(plain.interest, pending.get(plain));
             ready(plain, plain.wanted.filter() + " is not active yet for publications with an entity: " + cause);
         }
@@ -428,16 +399,9 @@ public final class Subscriptions {
     private void refuse(PendingSubscription pendingSubscription, ReasonCode reasonCode, String reason) {
         State state = pendingSubscription.state;
         Interests.Waiter waiter = finish(pendingSubscription);
-        if (state != State.REQUESTED && pendingSubscription.wanted.isHidden()) {
-            Subscription.Key key = pendingSubscription.wanted.key();
-            Subscription old = table.get(key);
-            if (old == null) {
-                effects.dropRow(key);
-            } else {
-                effects.storeRow(old, () -> {});
-            }
+        if (pendingSubscription.wanted.isRouted()) {
+            interests.release(pendingSubscription.interest, waiter);
         }
-        interests.release(pendingSubscription.interest, waiter);
         if (state != State.READY) {
             pendingSubscription.outcome.refused(reasonCode, reason);
         }

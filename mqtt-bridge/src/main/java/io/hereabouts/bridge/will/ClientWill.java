@@ -2,23 +2,57 @@ package io.hereabouts.bridge.will;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.Will;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.StoredClaim;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * What is to be published when a connection is lost.
  *
- * @param client whose connection it is
- * @param connection number of the connection, unique in a run of the edge
- * @param entity that it is about; empty if it is only for the clients of other edges, because the broker publishes it
- *     to its own
+ * @param key in {@code publications}: the entity, or {@link Keys#withoutEntity}
  * @param publication what a PUBLISH of the client would be; it keeps its publication id
  * @param delaySeconds how long to wait for the client to resume its session
  * @param bytes about how much memory it takes
  */
-public record ClientWill(
-        String client,
-        long connection,
-        Optional<EntityId> entity,
-        Publication publication,
-        long delaySeconds,
-        long bytes) {}
+public record ClientWill(String key, Publication publication, long delaySeconds, long bytes) {
+
+    /** The wills that are stored under a claim; those that cannot be read are left out. */
+    public static List<ClientWill> decode(StoredClaim session) {
+        return session.parts(SessionKey.WILL_PREFIX, Will.class).stream()
+                .flatMap(will -> decode(will).stream())
+                .toList();
+    }
+
+    private static Optional<ClientWill> decode(Will will) {
+        try {
+            Publication publication = Framing.decode(will.getPublication(), Publication.class);
+            return Optional.of(new ClientWill(
+                    will.getKey(),
+                    publication,
+                    will.getDelay(),
+                    will.getPublication().remaining()));
+        } catch (UndecodableException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Its {@linkplain SessionKey#part part} of the session. */
+    public String part() {
+        return SessionKey.WILL_PREFIX + publication.getPublicationId();
+    }
+
+    public byte[] encode() {
+        return Framing.encode(new Will(key, delaySeconds, ByteBuffer.wrap(Framing.encode(publication))));
+    }
+
+    /** Empty for a will on a topic of {@code bridge.topics}. */
+    public Optional<EntityId> entity() {
+        return Keys.isEntity(key) ? Optional.of(EntityId.of(key)) : Optional.empty();
+    }
+}

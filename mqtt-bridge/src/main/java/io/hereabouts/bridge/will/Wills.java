@@ -1,180 +1,189 @@
 package io.hereabouts.bridge.will;
 
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the wills of an edge's clients are published (MQTT 5 §3.1.2.5, §3.1.3.2.2). A will is stored before its
- * connection is accepted. If the connection ends without a DISCONNECT of reason 0x00, the will is published when the
- * Will Delay Interval is over or the session has ended, whichever is first, unless the client resumes its session
- * before that. A new connection of a client ends its old one: the old will is published if its delay is 0 or the new
- * connection begins a new session. HiveMQ may report the end of the old connection before or after the start of the new
- * one. Time is an argument, milliseconds since any point. Owned by the edge's thread.
+ * Decides when the wills of an edge's sessions are published (MQTT 5 §3.1.2.5, §3.1.3.2.2). If a connection ends
+ * without a DISCONNECT of reason 0x00, its will is published when the Will Delay Interval is over or the session has
+ * ended, whichever is first, unless the client resumes its session before that. A will is a part of its session until
+ * Kafka has its publication, so it survives the edge and moves with the session. Time is an argument, milliseconds
+ * since 1970. Owned by the edge's thread.
  */
-final class Wills {
+public final class Wills {
 
-    /** What is to be done with a will; called on the caller's thread. */
-    public interface Output {
-        /** Store it in Kafka. */
-        void store(ClientWill will, Runnable onStored);
-
-        /** Publish it, then remove it from Kafka. */
-        void publish(ClientWill will);
-
-        /** Remove it from Kafka unpublished. */
-        void forget(ClientWill will, End why);
+    /** Publishes wills. */
+    public interface Publisher {
+        /** Completes on the edge's thread, later, when Kafka has the publication or it is dropped. */
+        CompletableFuture<Void> publish(ClientWill will);
     }
 
-    /** Why a will is not published. */
-    public enum End {
-        /** The client was not admitted. */
-        REFUSED,
-        /** The client said DISCONNECT with reason 0x00. */
-        DISCONNECTED,
-        /** The client came back before the delay was over. */
-        RETURNED
-    }
+    /** Memory that the wills of all clients may take together. */
+    private static final long MAX_BYTES = 64L << 20;
 
-    /** A will of an accepted connection. */
-    private static final class Accepted {
+    private static final class Entry {
+        final String client;
         final ClientWill will;
-        /** When it is due; null while the connection is open. */
-        @Nullable
-        Long due;
 
-        Accepted(ClientWill will) {
+        /** When it is to be published; never while its connection is open. */
+        long due = Long.MAX_VALUE;
+
+        boolean publishing;
+
+        Entry(String client, ClientWill will) {
+            this.client = client;
             this.will = will;
         }
     }
 
-    private final Output output;
-    private final long maxBytes;
-
-    /** By connection, those whose connections are not accepted yet. */
-    private final Map<Long, ClientWill> registered = new HashMap<>();
-
-    private final Map<String, Accepted> accepted = new HashMap<>();
+    private final Publisher publisher;
+    private final EdgeMetrics metrics;
+    private final Consumer<String> published;
+    private final Map<String, List<Entry>> byClient = new HashMap<>();
+    private final Set<Entry> waiting = new LinkedHashSet<>();
     private long bytes;
+    private int publishing;
 
-    /** @param maxBytes of all wills together */
-    Wills(Output output, long maxBytes) {
-        this.output = output;
-        this.maxBytes = maxBytes;
+    /** @param published is given the client of each will that Kafka has */
+    public Wills(Publisher publisher, EdgeMetrics metrics, Consumer<String> published) {
+        this.publisher = publisher;
+        this.metrics = metrics;
+        this.published = published;
     }
 
-    /**
-     * Keeps the will of a connection that is about to be accepted.
-     *
-     * @param onStored run by the edge's thread when Kafka has acknowledged it
-     * @return false if it exceeds the memory limit
-     */
-    public boolean register(ClientWill will, Runnable onStored) {
-        if (bytes + will.bytes() > maxBytes) {
-            return false;
-        }
-        bytes += will.bytes();
-        registered.put(will.connection(), will);
-        output.store(will, onStored);
-        return true;
+    /** Whether there is memory for one more will. */
+    public boolean hasCapacity(ClientWill will) {
+        return bytes + will.bytes() <= MAX_BYTES;
     }
 
-    /**
-     * A connection has been accepted, with a will or without.
-     *
-     * @param newSession whether a former session of the client has ended
-     */
-    public void connected(String client, long connection, boolean newSession) {
-        Accepted before = accepted.remove(client);
-        if (before != null) {
-            if (newSession || (before.due == null && before.will.delaySeconds() == 0)) {
+    /** A connection has resumed or begun its session: an earlier will is discarded unless it is due. */
+    public void connected(String client, @Nullable ClientWill will, long now) {
+        for (Entry before : unpublished(client)) {
+            if (before.due <= now) {
                 publish(before);
             } else {
-                forget(before.will, End.RETURNED);
+                discard(before, "returned");
             }
         }
-        ClientWill will = registered.remove(connection);
         if (will != null) {
-            accepted.put(client, new Accepted(will));
+            add(client, will);
         }
     }
 
-    /**
-     * A connection has ended.
-     *
-     * @param normal by a DISCONNECT of the client with reason 0x00
-     * @param sessionExpirySeconds how long the session lasts from now on
-     */
-    public void disconnected(String client, long connection, boolean normal, long sessionExpirySeconds, long now) {
-        ClientWill refused = registered.remove(connection);
-        if (refused != null) {
-            forget(refused, End.REFUSED);
-        }
-        Accepted ended = accepted.get(client);
-        if (ended == null || ended.will.connection() != connection || ended.due != null) {
-            return;
-        }
-        long wait = Math.min(ended.will.delaySeconds(), sessionExpirySeconds);
-        if (normal) {
-            accepted.remove(client);
-            forget(ended.will, End.DISCONNECTED);
-        } else if (wait == 0) {
-            accepted.remove(client);
-            publish(ended);
+    /** The client has sent a DISCONNECT with reason 0x00. */
+    public void disconnected(String client) {
+        unpublished(client).forEach(entry -> discard(entry, "disconnected"));
+    }
+
+    /** The connection has ended before it was accepted. */
+    public void refused(String client) {
+        unpublished(client).forEach(entry -> discard(entry, "refused"));
+    }
+
+    /** The connection is lost; its session lasts so many seconds more. */
+    public void lost(String client, long sessionExpirySeconds, long now) {
+        unpublished(client).forEach(entry -> schedule(entry, now, sessionExpirySeconds, now));
+    }
+
+    /** Takes a will of a session that was stored, and whose connection was lost at that time. */
+    public void restore(String client, ClientWill will, long lostAt, long sessionExpirySeconds, long now) {
+        schedule(add(client, will), lostAt, sessionExpirySeconds, now);
+    }
+
+    /** When the will of a connection that was lost at that time is published. */
+    public static long due(ClientWill will, long lostAt, long sessionExpirySeconds) {
+        return lostAt + Math.min(will.delaySeconds(), sessionExpirySeconds) * 1_000;
+    }
+
+    private void schedule(Entry entry, long lostAt, long sessionExpirySeconds, long now) {
+        entry.due = due(entry.will, lostAt, sessionExpirySeconds);
+        if (entry.due <= now || entry.due == lostAt) {
+            publish(entry);
         } else {
-            ended.due = now + wait * 1_000;
+            waiting.add(entry);
         }
     }
 
-    /** The client's session has ended, whether its connection has or not. */
+    /** The client's session has ended. */
     public void sessionEnded(String client) {
-        Accepted left = accepted.get(client);
-        if (left != null && left.due != null) {
-            accepted.remove(client);
-            publish(left);
-        }
+        unpublished(client).forEach(this::publish);
+    }
+
+    /** The client's session is going to another edge: its delayed will is not published here. */
+    public void suspend(String client) {
+        unpublished(client).forEach(waiting::remove);
+    }
+
+    /** Another edge has the client's wills. */
+    public void forget(String client) {
+        unpublished(client).forEach(this::remove);
     }
 
     /** Publishes what is due. */
     public void tick(long now) {
-        List<Accepted> due = new ArrayList<>();
-        accepted.values().removeIf(a -> a.due != null && a.due <= now && due.add(a));
-        due.forEach(this::publish);
+        waiting.stream().filter(entry -> entry.due <= now).toList().forEach(this::publish);
     }
 
-    /** Clients whose wills wait for them to come back. */
-    public List<String> waiting() {
-        return accepted.values().stream()
-                .filter(a -> a.due != null)
-                .map(a -> a.will.client())
+    /** The wills that belong to the client's session. */
+    public List<ClientWill> of(String client) {
+        return byClient.getOrDefault(client, List.of()).stream()
+                .map(entry -> entry.will)
                 .toList();
     }
 
-    /** The edge stops, and with it all connections and sessions. */
-    public void end() {
-        List<Accepted> all = List.copyOf(accepted.values());
-        accepted.clear();
-        all.forEach(this::publish);
-        List.copyOf(registered.values()).forEach(will -> forget(will, End.REFUSED));
-        registered.clear();
+    /** Whether a will of the client is on its way to Kafka. */
+    public boolean isPublishing(String client) {
+        return byClient.getOrDefault(client, List.of()).stream().anyMatch(entry -> entry.publishing);
     }
 
-    /** Another process has these wills from now on: nothing is published or removed here. */
-    public void abandon() {
-        accepted.clear();
-        registered.clear();
-        bytes = 0;
+    /** Whether any will is on its way to Kafka. */
+    public boolean isPublishing() {
+        return publishing > 0;
     }
 
-    private void publish(Accepted ended) {
-        bytes -= ended.will.bytes();
-        output.publish(ended.will);
+    private List<Entry> unpublished(String client) {
+        return byClient.getOrDefault(client, List.of()).stream()
+                .filter(entry -> !entry.publishing)
+                .toList();
     }
 
-    private void forget(ClientWill will, End why) {
-        bytes -= will.bytes();
-        output.forget(will, why);
+    private Entry add(String client, ClientWill will) {
+        Entry entry = new Entry(client, will);
+        byClient.computeIfAbsent(client, none -> new ArrayList<>(1)).add(entry);
+        bytes += will.bytes();
+        return entry;
+    }
+
+    private void publish(Entry entry) {
+        waiting.remove(entry);
+        entry.publishing = true;
+        publishing++;
+        var unused = publisher.publish(entry.will).thenRun(() -> {
+            publishing--;
+            remove(entry);
+            published.accept(entry.client);
+        });
+    }
+
+    private void discard(Entry entry, String outcome) {
+        metrics.will(outcome);
+        remove(entry);
+    }
+
+    private void remove(Entry entry) {
+        waiting.remove(entry);
+        bytes -= entry.will.bytes();
+        byClient.computeIfPresent(entry.client, (client, entries) -> {
+            entries.remove(entry);
+            return entries.isEmpty() ? null : entries;
+        });
     }
 }

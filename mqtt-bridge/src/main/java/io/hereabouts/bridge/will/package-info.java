@@ -1,4 +1,4 @@
-/** Wills about entities and on bridged topics. */
+/** When wills are published. */
 @NullMarked
 package io.hereabouts.bridge.will;
 

@@ -30,7 +30,7 @@ class EdgeConfigTest {
         assertThat(config.queues().window()).isEqualTo(1_000);
         assertThat(config.queues().messages()).isEqualTo(100_000);
         assertThat(config.queues().bytes()).isEqualTo(64L << 20);
-        assertThat(config.persistsSessions()).isFalse();
+        assertThat(config.isBrokerPersistent()).isFalse();
         assertThat(config.publish().retainedBytes()).isEqualTo(64L << 20);
     }
 
@@ -65,11 +65,10 @@ class EdgeConfigTest {
                         .window(0)
                         .queueMessages(0)
                         .queueBytes(-1)
-                        .backpressureBytes(-1)
+                        .bufferBytes(-1)
                         .qos0Bytes(0)
                         .maxPayload(0)
                         .maxPacket(0)
-                        .plainQueue(0)
                         .retainedBytes(-1)
                         .descriptors(large)
                         .build())
@@ -85,11 +84,10 @@ class EdgeConfigTest {
                         "window",
                         "edge.queue-messages",
                         "edge.queue-bytes",
-                        "edge.backpressure-bytes",
+                        "edge.buffer-bytes",
                         "qos0Bytes",
                         "edge.max-payload",
                         "mqtt.max-packet is '0', expected 1048576 to 268435460",
-                        "plainQueue",
                         "edge.retained-bytes",
                         "neighborhood.max-bytes is '524289', expected at most 524288");
     }

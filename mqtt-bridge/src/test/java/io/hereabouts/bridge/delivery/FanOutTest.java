@@ -11,6 +11,8 @@ import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.kafka.Keys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +21,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -71,8 +75,7 @@ class FanOutTest {
     }
 
     private List<Recipient> share(String entity, Predicate<String> connected, Long... handles) {
-        return FanOut.expand(
-                table, new FanOut.Matched(List.of(handles), entity, publication("a/b", 2, "m1")), connected);
+        return FanOut.expand(table, List.of(handles), new Message(entity, publication("a/b", 2, "m1"), 0), connected);
     }
 
     @Test
@@ -126,11 +129,11 @@ class FanOutTest {
                 new Subscription.Options(1, false, true, 0, null)));
 
         assertThat(share("e", client -> true, A.handle(), B.handle()))
-                .extracting(copy -> copy.via().name().orElseThrow())
-                .containsExactly("with");
+                .extracting(Recipient::retain)
+                .containsExactly(RetainFlag.AS_PUBLISHED);
         assertThat(share("e", client -> true, B.handle(), A.handle()))
-                .extracting(copy -> copy.via().name().orElseThrow())
-                .containsExactly("with");
+                .extracting(Recipient::retain)
+                .containsExactly(RetainFlag.AS_PUBLISHED);
     }
 
     @Test
@@ -148,8 +151,7 @@ class FanOutTest {
     private List<Recipient> expand(String topic, int qos, String publisher, NeighborhoodId... matched) {
         List<Long> handles =
                 List.of(matched).stream().map(NeighborhoodId::handle).toList();
-        return FanOut.expand(
-                table, new FanOut.Matched(handles, "e", publication(topic, qos, publisher)), client -> true);
+        return FanOut.expand(table, handles, new Message("e", publication(topic, qos, publisher), 0), client -> true);
     }
 
     @Test
@@ -164,7 +166,7 @@ class FanOutTest {
         assertThat(copy.qos()).isEqualTo(1);
         assertThat(copy.neighborhoodIds()).containsExactly("one", "two");
         assertThat(copy.subscriptionIdentifiers()).containsExactly(7, 8, 9);
-        assertThat(copy.via().name().orElseThrow()).isEqualTo("two");
+        assertThat(copy.group()).isNull();
     }
 
     @Test
@@ -220,12 +222,8 @@ class FanOutTest {
                 }
                 List<String> found = FanOut.expand(
                                 random1,
-                                new FanOut.Matched(
-                                        matched.stream()
-                                                .map(NeighborhoodId::handle)
-                                                .toList(),
-                                        "e",
-                                        publication(topic, 1, "c1")),
+                                matched.stream().map(NeighborhoodId::handle).toList(),
+                                new Message("e", publication(topic, 1, "c1"), 0),
                                 client -> true)
                         .stream()
                         .map(Recipient::client)
@@ -236,13 +234,17 @@ class FanOutTest {
     }
 
     @Test
-    void shouldDetectDuplicatesByTheirSource() {
-        DeliveryDeduplicator seen = new DeliveryDeduplicator();
-        assertThat(seen.isNew(1, 0, 5)).isTrue();
-        assertThat(seen.isNew(1, 0, 5)).isFalse();
-        assertThat(seen.isNew(1, 0, 4)).isFalse();
-        assertThat(seen.isNew(1, 1, 4)).isTrue();
-        assertThat(seen.isNew(2, 0, 4)).isTrue();
-        assertThat(seen.isNew(1, 0, 6)).isTrue();
+    void shouldSpreadMessagesWithoutEntityOfOneTopicNameOverTheMembers() {
+        member("c", "g", "n", A, 1, null);
+        member("d", "g", "n", A, 1, null);
+
+        Stream<Recipient> copies = IntStream.range(0, 20)
+                .mapToObj(i -> Publication.newBuilder(publication("a/b", 1, "p"))
+                        .setPublicationId("id" + i)
+                        .build())
+                .map(publication -> new Message(Keys.withoutEntity("a/b"), publication, 0))
+                .flatMap(message -> FanOut.expand(table, List.of(group("g", A)), message, client -> true).stream());
+
+        assertThat(copies.map(Recipient::client)).hasSize(20).containsOnly("c", "d");
     }
 }

@@ -2,7 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.delivery.Deliveries.Drop;
+import io.hereabouts.bridge.delivery.Outboxes.Drop;
 import io.hereabouts.schemas.mqtt.DropReason;
 import org.junit.jupiter.api.Test;
 

@@ -7,6 +7,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -105,11 +106,12 @@ class StatusBoardTest {
         want("c", ALL);
         want("d", ALL);
         board.changed(new Status(SAME_HANDLE, 1, 8, List.of(), "", ""));
-        board.unsubscribe("c", ALL.value());
+        table.remove(toStatus("c", ALL).key());
         board.changed(status(1, 8));
         want("c", TopicFilter.parse("$hereabouts/neighborhoods/here"));
         told.clear();
-        board.sessionEnded("c");
+        table.remove(toStatus("c", TopicFilter.parse("$hereabouts/neighborhoods/here"))
+                .key());
         board.changed(status(2, 9));
 
         assertThat(told).isEmpty();
@@ -147,17 +149,23 @@ class StatusBoardTest {
             want("c", TopicFilter.parse("$hereabouts/neighborhoods/" + i));
         }
 
-        assertThat(board.subscribe("c", ALL)).isFalse();
-        assertThat(board.subscribe("c", TopicFilter.parse("$hereabouts/neighborhoods/0")))
+        assertThat(board.maySubscribe("c", ALL)).isFalse();
+        assertThat(board.maySubscribe("c", TopicFilter.parse("$hereabouts/neighborhoods/0")))
                 .isTrue();
-        assertThat(board.subscribe("d", ALL)).isTrue();
+        assertThat(board.maySubscribe("d", ALL)).isTrue();
         board.changed(status(2, 8));
         assertThat(told).isEmpty();
     }
 
     private void want(String client, TopicFilter filter) {
-        assertThat(board.subscribe(client, filter)).isTrue();
-        board.stored(client, filter);
+        assertThat(board.maySubscribe(client, filter)).isTrue();
+        table.put(toStatus(client, filter));
+        board.subscribed(toStatus(client, filter));
+    }
+
+    private static Subscription toStatus(String client, TopicFilter filter) {
+        return Subscription.plain(
+                client, SubscribedFilter.parse(filter.value()), new Subscription.Options(1, false, false, 0, null));
     }
 
     private void serve(String client, String filter, String id) {

@@ -62,7 +62,6 @@ class PublishRulesTest {
         assertThat(rules(false).checkBridged(new Facts("a", 0, false, 101, 0, List.of())))
                 .hasValueSatisfying(refused -> {
                     assertThat(refused.code().code()).isEqualTo(0x95);
-                    assertThat(refused.disconnects()).isTrue();
                     assertThat(refused.text()).contains("bridge.topics");
                 });
     }
@@ -73,7 +72,7 @@ class PublishRulesTest {
         assertThat(List.of("a", "a/x/y", "c/b")).allMatch(topics::matches);
         assertThat(List.of("c/b/d", "$SYS/b")).noneMatch(topics::matches);
         assertThat(BridgedTopics.of(List.of("#")).matches("$SYS/x")).isFalse();
-        assertThat(BridgedTopics.NONE.isEmpty()).isTrue();
+        assertThat(BridgedTopics.NONE.matches("a")).isFalse();
         assertThatThrownBy(() -> BridgedTopics.of(List.of("a/#/b"))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> BridgedTopics.of(List.of("$share/g/a")))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -85,45 +84,27 @@ class PublishRulesTest {
                 Arguments.of(
                         new Case(new Facts("a", 1, false, 100, 1_999_901, List.of("e")), true, false),
                         0x95,
-                        true,
                         "payload, topic and properties have 2000001 bytes"),
-                Arguments.of(
-                        new Case(new Facts("a", 2, false, 1, 0, List.of("e")), false, true),
-                        0x87,
-                        false,
-                        "publish to a"),
-                Arguments.of(
-                        new Case(new Facts("a", 1, false, 1, 0, List.of("e", "f")), true, false),
-                        0x83,
-                        false,
-                        "found 2"),
-                Arguments.of(new Case(new Facts("a", 1, false, 1, 0, List.of("")), true, false), 0x83, false, "empty"),
+                Arguments.of(new Case(new Facts("a", 2, false, 1, 0, List.of("e")), false, true), 0x87, "publish to a"),
+                Arguments.of(new Case(new Facts("a", 1, false, 1, 0, List.of("e", "f")), true, false), 0x83, "found 2"),
+                Arguments.of(new Case(new Facts("a", 1, false, 1, 0, List.of("")), true, false), 0x83, "empty"),
                 Arguments.of(
                         new Case(new Facts("a", 1, true, 1, 0, List.of("e")), true, false),
                         0x97,
-                        false,
                         "edge.retained-bytes"),
+                Arguments.of(new Case(new Facts("a", 1, false, 101, 0, List.of("e")), true, false), 0x95, "101 bytes"),
                 Arguments.of(
-                        new Case(new Facts("a", 1, false, 101, 0, List.of("e")), true, false), 0x95, true, "101 bytes"),
+                        new Case(new Facts("a", 1, false, 1, 0, List.of("e")), false, false), 0x87, "publish to a"),
                 Arguments.of(
-                        new Case(new Facts("a", 1, false, 1, 0, List.of("e")), false, false),
-                        0x87,
-                        false,
-                        "publish to a"),
-                Arguments.of(
-                        new Case(new Facts("a", 1, false, 1, 0, List.of("unknown")), true, false),
-                        0x83,
-                        false,
-                        "unknown"),
-                Arguments.of(new Case(new Facts("a", 1, false, 1, 0, List.of("e")), true, true), 0x97, false, "Kafka"));
+                        new Case(new Facts("a", 1, false, 1, 0, List.of("unknown")), true, false), 0x83, "unknown"),
+                Arguments.of(new Case(new Facts("a", 1, false, 1, 0, List.of("e")), true, true), 0x97, "Kafka"));
     }
 
     @ParameterizedTest
     @MethodSource("refusals")
-    void shouldRefuseNamingWhatIsWrong(Case facts, int code, boolean disconnects, String text) {
+    void shouldRefuseNamingWhatIsWrong(Case facts, int code, String text) {
         Refuse refuse = (Refuse) decide(facts);
         assertThat(refuse.code().code()).isEqualTo(code);
-        assertThat(refuse.disconnects()).isEqualTo(disconnects);
         assertThat(refuse.text()).contains(text);
     }
 }

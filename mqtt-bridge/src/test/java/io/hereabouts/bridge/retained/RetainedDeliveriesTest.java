@@ -4,23 +4,29 @@ import static io.hereabouts.bridge.retained.RetainedRecord.at;
 import static io.hereabouts.bridge.retained.RetainedRecord.kept;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.delivery.BackpressureBudget;
-import io.hereabouts.bridge.delivery.OutboundPublish;
+import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.delivery.OutboxFixture;
 import io.hereabouts.bridge.delivery.Recipient;
-import io.hereabouts.bridge.delivery.SilentOutput;
+import io.hereabouts.bridge.delivery.RecordingLink;
+import io.hereabouts.bridge.delivery.Routed;
+import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
-import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.RetainFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RetainedDeliveriesTest {
 
@@ -30,21 +36,10 @@ class RetainedDeliveriesTest {
     private final SubscriptionTable subscriptions = new SubscriptionTable();
     private final RetainedTable table = new RetainedTable(1_000_000);
     private final List<RetainedRequest> asked = new ArrayList<>();
-    private final List<OutboundPublish> sent = new ArrayList<>();
-    private final RetainedDeliveries deliveries = new RetainedDeliveries(
-            subscriptions,
-            table,
-            SilentOutput.queues(
-                    new SilentOutput() {
-                        @Override
-                        public void send(OutboundPublish message, long token) {
-                            sent.add(message);
-                        }
-                    },
-                    1_000,
-                    1_000_000,
-                    new BackpressureBudget(0)),
-            new RetainedDeliveries.Requests() {
+    private final OutboxFixture edge = new OutboxFixture(config -> config);
+    private final RecordingLink link = edge.connect("s", "t", "never", "elsewhere", "later", "gone", "publisher");
+    private final RetainedDeliveries deliveries =
+            new RetainedDeliveries(subscriptions, table, edge.outboxes(), new RetainedDeliveries.Requests() {
                 @Override
                 public void subscribed(RetainedRequest wanted) {
                     asked.add(wanted);
@@ -88,7 +83,7 @@ class RetainedDeliveriesTest {
     }
 
     private List<String> clients() {
-        return sent.stream().map(m -> m.recipient().client()).toList();
+        return link.publishes().stream().map(m -> m.recipient().client()).toList();
     }
 
     @Test
@@ -96,7 +91,7 @@ class RetainedDeliveriesTest {
         Subscription s = subscribe(subscription("s", HERE, 2, 0));
         Subscription t = subscribe(subscription("t", HERE, 0, 0));
         handOut(retained, Set.of(s), Map.of());
-        assertThat(sent).singleElement().satisfies(m -> {
+        assertThat(link.publishes()).singleElement().satisfies(m -> {
             assertThat(m.retain()).isTrue();
             assertThat(m.recipient().qos()).isEqualTo(1);
             assertThat(m.recipient().neighborhoodIds()).containsExactly("n");
@@ -124,9 +119,9 @@ class RetainedDeliveriesTest {
         handOut(retained, Set.of(s), Map.of());
         live(11, HERE);
         handOut(retained, Set.of(s), Map.of());
-        assertThat(sent).isEmpty();
+        assertThat(link.publishes()).isEmpty();
         handOut(kept("a", "e", 12), Set.of(s), Map.of());
-        assertThat(sent).hasSize(1);
+        assertThat(link.publishes()).hasSize(1);
     }
 
     @Test
@@ -134,10 +129,10 @@ class RetainedDeliveriesTest {
         live(10, HERE);
         Subscription s = subscribe(subscription("s", HERE, 1, 0));
         handOut(retained, Set.of(s), Map.of());
-        assertThat(sent).hasSize(1);
+        assertThat(link.publishes()).hasSize(1);
         live(11, THERE);
         handOut(kept("a", "e", 11), Set.of(s), Map.of());
-        assertThat(sent).hasSize(2);
+        assertThat(link.publishes()).hasSize(2);
     }
 
     @Test
@@ -146,7 +141,7 @@ class RetainedDeliveriesTest {
         live(10, HERE);
         subscribe(s);
         handOut(retained, Set.of(s), Map.of());
-        assertThat(sent).hasSize(1);
+        assertThat(link.publishes()).hasSize(1);
     }
 
     @Test
@@ -165,10 +160,10 @@ class RetainedDeliveriesTest {
         subscribe(subscription("s", HERE, 1, 0));
         live(10, HERE, THERE);
         handOut(retained, Set.of(), Map.of(HERE, 9L));
-        assertThat(sent).isEmpty();
+        assertThat(link.publishes()).isEmpty();
         deliveries.left(HERE, List.of("e"));
         handOut(retained, Set.of(), Map.of(HERE, 9L));
-        assertThat(sent).hasSize(1);
+        assertThat(link.publishes()).hasSize(1);
     }
 
     @Test
@@ -184,22 +179,30 @@ class RetainedDeliveriesTest {
                 new Subscription.Options(1, true, false, 0, null));
         subscribe(own);
         handOut(retained, Set.of(s, gone, own), Map.of());
-        assertThat(sent).isEmpty();
+        assertThat(link.publishes()).isEmpty();
     }
 
     @Test
-    void shouldSetRetainOnWhatComesAsPublishedOnlyWhereThatIsAskedFor() {
-        for (boolean asPublished : List.of(true, false)) {
-            Subscription via = Subscription.plain(
-                    "c", SubscribedFilter.parse("a"), new Subscription.Options(1, false, asPublished, 0, null));
-            OutboundPublish message = new OutboundPublish(
-                    new Recipient("c", 1, List.of(), List.of(), via),
-                    "e",
-                    RetainedRecord.publication("a", "x", null),
-                    0,
-                    0,
-                    new OutboundPublish.Origin(false, 0, 0));
-            assertThat(message.retain()).isEqualTo(asPublished);
-        }
+    void shouldDeliverAsRetainedWhatWasRoutedBeforeTheEdgeStarted() {
+        Subscription s = subscribe(subscription("s", HERE, 1, 0));
+        Routed routed = new ScriptedLog().append(EdgeId.of("e"), 10, retained.publication());
+        Routed ofEntity = new Routed(routed.delivery(), routed.ref(), new Message("e", retained.publication(), 0));
+
+        deliveries.intercept(ofEntity, List.of(HERE.handle()), false);
+        handOut(retained, Set.of(s), Map.of());
+        assertThat(clients()).containsExactly("s");
+
+        deliveries.intercept(ofEntity, List.of(HERE.handle()), true);
+        handOut(retained, Set.of(s), Map.of());
+        assertThat(clients()).as("not after a live delivery").containsExactly("s");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AS_PUBLISHED, true", "CLEARED, false"})
+    void shouldSetRetainOnWhatComesAsPublishedOnlyWhereThatIsAskedFor(RetainFlag flag, boolean retain) {
+        Recipient recipient = new Recipient("c", 1, List.of(), List.of(), flag, null);
+        Message message = new Message("e", retained.publication(), 0);
+        assertThat(new Outbound.Publish(recipient, message, 1, false, 0).retain())
+                .isEqualTo(retain);
     }
 }

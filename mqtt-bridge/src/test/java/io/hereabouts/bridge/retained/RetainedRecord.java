@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
@@ -8,14 +9,16 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** Retained publications as tests need them. */
-public final class RetainedRecord {
+final class RetainedRecord {
 
     private RetainedRecord() {}
 
-    public static Publication publication(String topic, String payload, @Nullable Long expirySeconds) {
+    static Publication publication(String topic, String payload, @Nullable Long expirySeconds) {
         return new Publication(
                 topic,
                 "id-" + payload,
@@ -33,23 +36,26 @@ public final class RetainedRecord {
                 ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8)));
     }
 
-    public static SourcePosition at(long offset) {
+    static SourcePosition at(long offset) {
         return new SourcePosition(1, offset);
     }
 
-    public static Retained kept(String topic, String entity, long offset) {
+    static Retained kept(String topic, String entity, long offset) {
         return kept(topic, entity, offset, null);
     }
 
-    public static Retained kept(String topic, String entity, long offset, @Nullable Long expirySeconds) {
+    static Retained kept(String topic, String entity, long offset, @Nullable Long expirySeconds) {
         try {
             return Retained.of(
                     new RetainedKey(topic, entity),
                     at(offset),
-                    Framing.encode(publication(topic, String.valueOf(offset), expirySeconds)),
-                    5_000);
+                    record(Framing.encode(publication(topic, String.valueOf(offset), expirySeconds))));
         } catch (UndecodableException e) {
             throw new IllegalArgumentException(e);
         }
+    }
+
+    static ConsumerRecord<byte[], byte[]> record(byte[] value) {
+        return ScriptedLog.record(new TopicPartition("retained", 0), 0, 5_000, new byte[0], value);
     }
 }

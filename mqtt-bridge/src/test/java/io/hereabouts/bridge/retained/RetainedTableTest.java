@@ -70,8 +70,9 @@ class RetainedTableTest {
     @Test
     void shouldNotTakeWhatIsNoPublicationToItsTopic() {
         byte[] framed = Framing.encode(RetainedRecord.publication("b", "x", null));
-        assertThatThrownBy(() -> Retained.of(KEY, at(1), framed, 0)).isInstanceOf(UndecodableException.class);
-        assertThatThrownBy(() -> Retained.of(KEY, at(1), new byte[] {1, 2}, 0))
+        assertThatThrownBy(() -> Retained.of(KEY, at(1), RetainedRecord.record(framed)))
+                .isInstanceOf(UndecodableException.class);
+        assertThatThrownBy(() -> Retained.of(KEY, at(1), RetainedRecord.record(new byte[] {1, 2})))
                 .isInstanceOf(UndecodableException.class);
     }
 

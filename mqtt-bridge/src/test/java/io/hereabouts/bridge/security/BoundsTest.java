@@ -8,7 +8,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -87,29 +86,6 @@ class BoundsTest {
             failures.failed("x" + i, 0);
         }
         assertThat(failures.isLimited("a", 0)).as("remembers the last only").isFalse();
-    }
-
-    @Test
-    void shouldKeepTheClientIdWithItsUser() {
-        Acl rights = new Acl(List.of(), List.of());
-        ClientIdOwners owners = new ClientIdOwners();
-        ClientIdOwners.Owner alice = new ClientIdOwners.Owner(Optional.of("alice"), rights, 1, true);
-        ClientIdOwners.Owner bob = new ClientIdOwners.Owner(Optional.of("bob"), rights, 2, true);
-        assertThat(owners.claim("c", Optional.empty(), alice)).isTrue();
-        assertThat(owners.claim("c", Optional.empty(), bob)).as("too late").isFalse();
-        owners.disconnected("c", 7, true);
-        assertThat(owners.of("c")).as("another connection").contains(alice);
-        owners.disconnected("c", 1, false);
-        assertThat(owners.offline()).containsExactly("c");
-        ClientIdOwners.Owner offline = owners.of("c").orElseThrow();
-        assertThat(owners.claim("c", Optional.of(alice), bob))
-                .as("looked at before")
-                .isFalse();
-        assertThat(owners.claim("c", Optional.of(offline), bob)).isTrue();
-        owners.forget("c", offline);
-        assertThat(owners.of("c")).contains(bob);
-        owners.disconnected("c", 2, true);
-        assertThat(owners.of("c")).isEmpty();
     }
 
     @Test

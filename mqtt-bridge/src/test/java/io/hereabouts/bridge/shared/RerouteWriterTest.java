@@ -2,7 +2,6 @@ package io.hereabouts.bridge.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -28,7 +27,7 @@ class RerouteWriterTest {
     private final List<CompletableFuture<Void>> atKafka = new ArrayList<>();
     private final RerouteWriter handingOn = new RerouteWriter(
             (qos, entity, publication, header) -> {
-                sent.add(entity.value());
+                sent.add(entity);
                 CompletableFuture<Void> answer = new CompletableFuture<>();
                 atKafka.add(answer);
                 return answer;
@@ -36,7 +35,7 @@ class RerouteWriterTest {
             Runnable::run);
 
     private CompletableFuture<Void> on(int qos, String entity, int bytes) {
-        return handingOn.reroute(qos, EntityId.of(entity), new byte[bytes], HEADER);
+        return handingOn.reroute(qos, entity, new byte[bytes], HEADER);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.plain;
 import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -29,30 +30,22 @@ class SubscriptionsSimulationTest {
     }
 
     private void simulate(Random random, String seed) {
-        List<Runnable> rowsUnderway = new ArrayList<>();
+        SessionTable sessions = new SessionTable();
         Map<Interest, Integer> requested = new HashMap<>();
         List<long[]> ids = new ArrayList<>();
-        Subscriptions.Effects effects = new Subscriptions.Effects() {
+        Subscriptions.Requests requests = new Subscriptions.Requests() {
             @Override
-            public void requestInterest(Interest interest, String descriptor, long requestId) {
+            public void request(Interest interest, String descriptor, long requestId) {
                 requested.merge(interest, 1, Integer::sum);
                 ids.add(new long[] {requestId});
             }
 
             @Override
-            public void withdrawInterest(Interest interest) {
+            public void withdraw(Interest interest) {
                 assertThat(requested.remove(interest)).as(seed).isNotNull();
             }
-
-            @Override
-            public void storeRow(Subscription subscription, Runnable stored) {
-                rowsUnderway.add(stored);
-            }
-
-            @Override
-            public void dropRow(Subscription.Key key) {}
         };
-        Subscriptions all = new Subscriptions(EdgeId.of("e"), effects, List.of(1), RETRY, 0);
+        Subscriptions all = new Subscriptions(EdgeId.of("e"), requests, sessions, List.of(1), RETRY, 0);
         List<PendingSubscription> underway = new ArrayList<>();
         long now = 0;
         for (int step = 0; step < 2_000; step++) {
@@ -85,18 +78,14 @@ class SubscriptionsSimulationTest {
                                 Map.of());
                     }
                 }
-                case 3 -> {
-                    List<Runnable> rows = List.copyOf(rowsUnderway);
-                    rowsUnderway.clear();
-                    rows.forEach(Runnable::run);
-                }
+                case 3 -> sessions.catchingUp(client, random.nextBoolean());
                 case 4 -> {
                     if (!underway.isEmpty()) {
                         all.commit(underway.remove(random.nextInt(underway.size())));
                     }
                 }
                 case 5 -> all.tick(now);
-                case 6 -> all.addPlain(plain(client, "t/" + random.nextInt(2)), now);
+                case 6 -> all.restore(plain(client, "t/" + random.nextInt(2)), now);
                 default -> {
                     if (random.nextInt(4) == 0) {
                         all.removeClient(client);

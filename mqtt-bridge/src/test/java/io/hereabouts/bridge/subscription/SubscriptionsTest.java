@@ -5,6 +5,7 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.shared;
 import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
@@ -16,9 +17,11 @@ class SubscriptionsTest {
     private static final long RETRY = 2_000;
     private static final long TIMEOUT = 15_000;
 
-    private final EffectsLog effects = new EffectsLog();
-    private final List<String> log = effects.log;
-    private final Subscriptions subscriptions = new Subscriptions(EdgeId.of("e"), effects, List.of(1), RETRY, 0);
+    private final RequestLog requests = new RequestLog();
+    private final SessionTable sessions = new SessionTable();
+    private final List<String> log = requests.log;
+    private final Subscriptions subscriptions =
+            new Subscriptions(EdgeId.of("e"), requests, sessions, List.of(1), RETRY, 0);
 
     private PendingSubscription begin(Subscription wanted, long now) {
         return subscriptions.begin(wanted, now, TIMEOUT, new PendingSubscription.Outcome() {
@@ -37,14 +40,13 @@ class SubscriptionsTest {
     private PendingSubscription activate(Subscription wanted, long requestId) {
         PendingSubscription subscribing = begin(wanted, 0);
         subscriptions.resolved(requestId, 1, ReasonCode.SUCCESS, "", Map.of());
-        effects.rowsStored();
         subscriptions.commit(subscribing);
         log.clear();
         return subscribing;
     }
 
     @Test
-    void shouldBecomeReadyOnlyWhenEveryPartitionHasAppliedAndTheRowIsStored() {
+    void shouldBecomeReadyOnlyWhenEveryPartitionHasApplied() {
         PendingSubscription subscribing = begin(wanted("c", "a/#", "id", "a"), 0);
         subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L, 2, 20L));
         subscriptions.applied(1, 0, 1, 10);
@@ -54,16 +56,14 @@ class SubscriptionsTest {
         assertThat(log).containsExactly("request 1 a a/#");
         subscriptions.applied(1, 2, 1, 20);
         subscriptions.appliedMoved();
-        assertThat(log).containsExactly("request 1 a a/#", "row c id a");
+        assertThat(log).containsExactly("request 1 a a/#", "ready c");
         assertThat(subscriptions.table().size()).isZero();
-        effects.rowsStored();
-        assertThat(log).endsWith("ready c");
         subscriptions.commit(subscribing);
         assertThat(subscriptions.table().size()).isEqualTo(1);
     }
 
     @Test
-    void shouldGrantAPlainSubscriptionWhenItIsActiveAndStoreItsRowAfterwards() {
+    void shouldGrantAPlainSubscriptionWhenItIsActive() {
         PendingSubscription subscribing = begin(plain("c", "a"), 0);
         subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
         assertThat(log).hasSize(1);
@@ -72,10 +72,9 @@ class SubscriptionsTest {
         subscriptions.appliedMoved();
         assertThat(log).hasSize(2).endsWith("ready c");
         subscriptions.commit(subscribing);
-        assertThat(log).last().asString().startsWith("row c");
 
         begin(plain("d", "a"), 0);
-        assertThat(log).as("the interest is active already").hasSize(4).endsWith("ready d");
+        assertThat(log).as("the interest is active already").hasSize(3).endsWith("ready d");
     }
 
     @Test
@@ -97,7 +96,7 @@ class SubscriptionsTest {
         activate(wanted("c", "a/#", "id", "a"), 2);
         activate(shared("c", "h", "id"), 3);
         assertThat(subscriptions.table().size()).isEqualTo(3);
-        assertThat(subscriptions.table().all().stream()
+        assertThat(subscriptions.table().ofClient("c").stream()
                         .map(Subscription::brokerFilter)
                         .distinct())
                 .hasSize(3)
@@ -111,8 +110,9 @@ class SubscriptionsTest {
         activate(shared("d", "g", "other"), 0);
         assertThat(subscriptions.interestCount()).as("of one group").isEqualTo(3);
         subscriptions.remove(List.of(shared("c", "g", "id").key()));
-        assertThat(log).as("d is still there").containsExactly("no row c id");
-        assertThat(subscriptions.leaveGroups()).hasSize(2);
+        assertThat(log).as("d is still there").isEmpty();
+        subscriptions.remove(
+                List.of(shared("c", "h", "id").key(), shared("d", "g", "other").key()));
         assertThat(subscriptions.interestCount()).isEqualTo(1);
     }
 
@@ -147,13 +147,13 @@ class SubscriptionsTest {
         subscriptions.applied(2, 0, 1, 8);
         subscriptions.resolved(2, 2, ReasonCode.SUCCESS, "", Map.of(0, 8L));
         subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
-        assertThat(log).containsExactly("request 2 a a", "row d id a");
+        assertThat(log).containsExactly("request 2 a a", "ready d");
     }
 
     @Test
     void shouldAskForANextGenerationAndSayWhenAllIsActiveInIt() {
         activate(wanted("c", "a", "id", "a"), 1);
-        subscriptions.addPlain(plain("p", "q"), 0);
+        subscriptions.restore(plain("p", "q"), 0);
         subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
         subscriptions.applied(1, 0, 1, 10);
         subscriptions.appliedMoved();
@@ -175,9 +175,9 @@ class SubscriptionsTest {
                 .isTrue();
 
         subscriptions.resolved(5, 2, ReasonCode.SUCCESS, "", Map.of());
-        assertThat(log).doesNotContain("row late id b");
+        assertThat(log).doesNotContain("ready late");
         subscriptions.generations(List.of(2), 0);
-        assertThat(log).as("the first generation is no more").contains("row late id b");
+        assertThat(log).as("the first generation is no more").contains("ready late");
     }
 
     @Test
@@ -194,7 +194,7 @@ class SubscriptionsTest {
         subscriptions.applied(1, 0, 1, 10);
         subscriptions.appliedMoved();
         subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
-        assertThat(log).containsExactly("request 1 a a", "row c id a");
+        assertThat(log).containsExactly("request 1 a a", "ready c");
     }
 
     @Test
@@ -209,21 +209,20 @@ class SubscriptionsTest {
                 .as("it has loaded all before its number")
                 .isTrue();
         subscriptions.appliedMoved();
-        assertThat(log).endsWith("row c id a");
+        assertThat(log).endsWith("ready c");
     }
 
     @Test
     void shouldAskNobodyForAnInterestThatIsActive() {
         activate(wanted("c", "a", "id", "a"), 1);
         PendingSubscription second = begin(wanted("d", "a", "id", "a"), 0);
-        assertThat(log).containsExactly("row d id a");
-        effects.rowsStored();
+        assertThat(log).containsExactly("ready d");
         subscriptions.commit(second);
         log.clear();
         subscriptions.removeClient("c");
-        assertThat(log).containsExactly("no row c id");
+        assertThat(log).isEmpty();
         subscriptions.removeClient("d");
-        assertThat(log).endsWith("no row d id", "withdraw a a");
+        assertThat(log).endsWith("withdraw a a");
     }
 
     @Test
@@ -247,7 +246,7 @@ class SubscriptionsTest {
 
     @Test
     void shouldAskLessAndLessOftenWhileNobodyWaits() {
-        subscriptions.addPlain(plain("c", "a"), 0);
+        subscriptions.restore(plain("c", "a"), 0);
         long now = 0;
         for (; now <= 600_000; now += 100) {
             subscriptions.tick(now);
@@ -285,8 +284,7 @@ class SubscriptionsTest {
         activate(old, 1);
         PendingSubscription replacing = begin(wanted("c", "a", "id", "b"), 0);
         subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
-        effects.rowsStored();
-        assertThat(log).containsExactly("request 2 b a", "row c id b", "ready c");
+        assertThat(log).containsExactly("request 2 b a", "ready c");
         assertThat(subscriptions.table().get(old.key())).isEqualTo(old);
         subscriptions.commit(replacing);
         assertThat(log).endsWith("withdraw a a");
@@ -299,9 +297,8 @@ class SubscriptionsTest {
         activate(old, 1);
         PendingSubscription replacing = begin(wanted("c", "a", "id", "b"), 0);
         subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
-        effects.rowsStored();
         subscriptions.abort(replacing, "HiveMQ said no");
-        assertThat(log).endsWith("row c id a", "withdraw b a");
+        assertThat(log).endsWith("withdraw b a");
         assertThat(subscriptions.table().get(old.key())).isEqualTo(old);
         assertThat(subscriptions.interestCount()).isEqualTo(1);
     }
@@ -313,29 +310,52 @@ class SubscriptionsTest {
         subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
         begin(wanted("c", "a", "3", "c"), 0);
         subscriptions.resolved(3, 1, ReasonCode.SUCCESS, "", Map.of());
-        effects.rowsStored();
         subscriptions.removeClient("c");
-        assertThat(log).contains("withdraw a a", "no row c 2", "withdraw b a", "no row c 3", "withdraw c a");
+        assertThat(log).contains("withdraw a a", "withdraw b a", "withdraw c a");
         assertThat(subscriptions.interestCount()).isZero();
-        assertThat(subscriptions.pendingClients()).isEmpty();
-        effects.rowsStored();
         subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
         assertThat(subscriptions.table().size()).isZero();
     }
 
     @Test
     void shouldServePlainAtOnceAndRetryItsInterestForEver() {
-        subscriptions.addPlain(plain("c", "a/#"), 0);
+        subscriptions.restore(plain("c", "a/#"), 0);
         assertThat(subscriptions.table().size()).isEqualTo(1);
         subscriptions.tick(TIMEOUT * 10);
         subscriptions.resolved(1, 1, ReasonCode.QUOTA_EXCEEDED, "later", Map.of());
         subscriptions.tick(TIMEOUT * 20);
-        assertThat(log).containsExactly("request 1 * a/#", "row c  *", "request 1 * a/#", "request 1 * a/#");
-        subscriptions.addPlain(plain("c", "a/#"), 0);
-        subscriptions.addPlain(plain("d", "a/#"), 0);
+        assertThat(log).containsExactly("request 1 * a/#", "request 1 * a/#", "request 1 * a/#");
+        subscriptions.restore(plain("c", "a/#"), 0);
+        subscriptions.restore(plain("d", "a/#"), 0);
         subscriptions.remove(List.of(plain("c", "a/#").key()));
         assertThat(log).doesNotContain("withdraw * a/#");
         subscriptions.remove(List.of(plain("d", "a/#").key()));
         assertThat(log).endsWith("withdraw * a/#");
+    }
+
+    @Test
+    void shouldGiveASessionThatCatchesUpNoNewInterestBeforeItHas() {
+        activate(wanted("c", "a", "id", "a"), 1);
+        sessions.catchingUp("c", true);
+
+        begin(wanted("c", "a", "id", "a"), 0);
+        assertThat(log).as("it has that one already").containsExactly("ready c");
+
+        log.clear();
+        begin(wanted("c", "a", "other", "b"), 0);
+        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
+        subscriptions.tick(1);
+        assertThat(log).containsExactly("request 2 b a");
+
+        sessions.catchingUp("c", false);
+        subscriptions.tick(2);
+        assertThat(log).containsExactly("request 2 b a", "ready c");
+    }
+
+    @Test
+    void shouldRequestNoInterestForTopicsThatAreNotRouted() {
+        subscriptions.commit(begin(plain("c", "$SYS/#"), 0));
+        assertThat(subscriptions.removeClient("c")).containsExactly(plain("c", "$SYS/#"));
+        assertThat(log).containsExactly("ready c");
     }
 }

@@ -5,7 +5,6 @@ import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClient;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -30,8 +29,12 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 final class ChaosLoad implements AutoCloseable {
 
+    /** Subscribers and publishers. */
+    static final int CLIENTS_PER_EDGE = 20;
+
     private static final int QOS = 3;
-    private static final int CLIENTS = 12;
+    private static final int PUBLISHERS = QOS * ChaosStack.EDGES;
+    private static final int CLIENTS = CLIENTS_PER_EDGE * ChaosStack.EDGES - PUBLISHERS;
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
 
     private final Oracle oracle;
@@ -40,7 +43,6 @@ final class ChaosLoad implements AutoCloseable {
     private final List<MqttClient> clients = new ArrayList<>();
     private final List<Publisher> publishers = new ArrayList<>();
     private final BitSet[] received = new BitSet[CLIENTS];
-    private final AtomicLong sessionsLost = new AtomicLong();
     private final AtomicLongArray lateDuplicates = new AtomicLongArray(QOS);
     private final AtomicLong late = new AtomicLong();
     private volatile long lastArrival = System.nanoTime();
@@ -58,47 +60,27 @@ final class ChaosLoad implements AutoCloseable {
     }
 
     /** Connects and subscribes. */
-    static ChaosLoad open(SeededCity city, long seed, List<MqttAddress> edges)
+    static ChaosLoad open(SeededCity city, long seed, Roaming roaming)
             throws MeasurementException, InterruptedException {
-        CityClients who = new CityClients(city, CLIENTS, c -> c / edges.size() % QOS, CityClients.Weight.FULL);
+        CityClients who = new CityClients(city, CLIENTS, c -> c / ChaosStack.EDGES % QOS, CityClients.Weight.FULL);
         Map<Subscribed, String> subscriptions = who.subscriptions(ChaosLoad::parsed);
         ChaosLoad load = new ChaosLoad(city, seed, who, subscriptions);
         try {
             for (int c = 0; c < CLIENTS; c++) {
-                load.clients.add(load.client(edges.get(edgeOf(c, edges.size())), c));
+                int number = c;
+                load.clients.add(roaming.connect(CityClients.name(c), m -> load.received(number, m), () -> {}));
             }
             for (Map.Entry<Subscribed, String> entry : subscriptions.entrySet()) {
                 load.subscribe(entry.getKey(), entry.getValue());
             }
-            for (int p = 0; p < QOS * edges.size(); p++) {
-                load.publishers.add(Publisher.connect(
-                        edges.get(p % edges.size()),
-                        "publisher-" + p,
-                        p / edges.size(),
-                        load.sessionsLost::incrementAndGet));
+            for (int p = 0; p < PUBLISHERS; p++) {
+                load.publishers.add(Publisher.connect(roaming, "publisher-" + p, p / ChaosStack.EDGES));
             }
             return load;
         } catch (MeasurementException | RuntimeException | InterruptedException e) {
             load.close();
             throw e;
         }
-    }
-
-    private MqttClient client(MqttAddress edge, int number) throws MeasurementException, InterruptedException {
-        return MqttClient.connectPersistent(
-                edge, CityClients.name(number), m -> received(number, m), new MqttClient.Session() {
-                    @Override
-                    public void connected(boolean sessionPresent) {
-                        if (!sessionPresent) {
-                            sessionsLost.incrementAndGet();
-                        }
-                    }
-
-                    @Override
-                    public void disconnected() {
-                        // it connects again
-                    }
-                });
     }
 
     private void subscribe(Subscribed s, String descriptor) throws MeasurementException, InterruptedException {
@@ -115,14 +97,11 @@ final class ChaosLoad implements AutoCloseable {
         }
     }
 
-    /** The edge of a client or publisher. */
-    private static int edgeOf(int number, int edges) {
-        return number % edges;
-    }
-
-    /** Whether the client of this name is one of this edge. */
-    static boolean isOf(String client, int edge, int edges) {
-        return edgeOf(CityClients.number(client), edges) == edge;
+    /** Notifies the fault window of what the edge of these clients, which has just been killed, had not answered. */
+    void edgeKilled(List<String> itsClients) {
+        publishers.stream()
+                .filter(publisher -> itsClients.contains(publisher.name()))
+                .forEach(publisher -> window.unansweredAtKill(publisher.unanswered()));
     }
 
     /** Begins a new fault window; nothing of the last one is to be in flight. For the thread that publishes. */
@@ -206,11 +185,6 @@ final class ChaosLoad implements AutoCloseable {
     /** Publications so far. */
     int published() {
         return next;
-    }
-
-    /** Clients that arrived back to a session that was not there any more. */
-    long sessionsLost() {
-        return sessionsLost.get();
     }
 
     /** Copies that arrived a first time after their fault window was closed: of publications in doubt, or counted as dropped. */

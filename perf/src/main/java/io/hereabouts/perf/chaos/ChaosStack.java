@@ -19,7 +19,6 @@ import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.postgis.PostgisMissingException;
 import io.hereabouts.testkit.postgis.PrivateCluster;
 import io.hereabouts.testkit.process.ChildProcess;
-import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
@@ -40,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Kafka, perhaps PostGIS, a resolver, routers and edges that keep their sessions, each a process of its own; clients come to
- * an edge through a proxy that can be cut. Everything ends when it is closed. For one thread.
+ * Kafka, perhaps PostGIS, a resolver, routers and edges, each a process of its own. Everything ends when it is closed.
+ * For one thread.
  */
 final class ChaosStack implements AutoCloseable {
 
@@ -56,15 +55,18 @@ final class ChaosStack implements AutoCloseable {
 
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final Map<Part, ChildProcess> processes = new ConcurrentHashMap<>();
-    private final List<FaultProxy> proxies = new ArrayList<>();
+    private final List<MqttAddress> addresses = new ArrayList<>();
+    private final Path directory;
     private @Nullable PrivateCluster postgis;
 
-    private ChaosStack() {}
+    private ChaosStack(TempDirectory directory) {
+        this.directory = keep(directory).path();
+    }
 
     /** Starts all of it, with the city as its world. */
     static ChaosStack start(SeededCity city, boolean withPostgis, Progress progress)
             throws MeasurementException, InterruptedException {
-        ChaosStack stack = new ChaosStack();
+        ChaosStack stack = new ChaosStack(TempDirectory.create());
         try {
             stack.startAll(city, withPostgis, progress);
             return stack;
@@ -84,7 +86,6 @@ final class ChaosStack implements AutoCloseable {
     private void startAll(SeededCity city, boolean withPostgis, Progress progress)
             throws MeasurementException, InterruptedException, IOException, InvalidSettingsException,
                     ExecutionException, WorldUnavailableException, PostgisMissingException {
-        Path directory = keep(TempDirectory.create()).path();
         int kafkaPort = Ports.free();
         progress.line("starting Kafka");
         add(new Part(Step.Kind.KAFKA, 0), Processes.kafka(directory.resolve("kafka"), kafkaPort));
@@ -93,8 +94,6 @@ final class ChaosStack implements AutoCloseable {
                 LOOPBACK + ":" + kafkaPort,
                 "router.session-timeout",
                 SESSION_TIMEOUT,
-                "mqtt.persistence",
-                "file",
                 "mqtt.host",
                 LOOPBACK,
                 "http.port",
@@ -109,17 +108,17 @@ final class ChaosStack implements AutoCloseable {
         }
         fill(settings, city);
         progress.line("starting a resolver, " + ROUTERS + " routers and " + EDGES + " edges");
-        part(Step.Kind.RESOLVER, 0, Kind.RESOLVER, directory, settings);
+        part(Step.Kind.RESOLVER, 0, Kind.RESOLVER, settings);
         for (int r = 0; r < ROUTERS; r++) {
-            part(Step.Kind.ROUTER, r, Kind.ROUTER, directory, settings);
+            part(Step.Kind.ROUTER, r, Kind.ROUTER, settings);
         }
         for (int e = 0; e < EDGES; e++) {
             int port = Ports.free();
             Map<String, String> own = new HashMap<>(settings);
             own.put("mqtt.port", String.valueOf(port));
             own.put("edge.id", "edge-" + e);
-            part(Step.Kind.EDGE, e, Kind.EDGE, directory, own);
-            proxies.add(keep(FaultProxy.to(LOOPBACK, port)));
+            part(Step.Kind.EDGE, e, Kind.EDGE, own);
+            addresses.add(new MqttAddress(LOOPBACK, port));
         }
     }
 
@@ -138,11 +137,11 @@ final class ChaosStack implements AutoCloseable {
         }
     }
 
-    private void part(Step.Kind kind, int index, Kind component, Path directory, Map<String, String> settings)
+    private void part(Step.Kind kind, int index, Kind component, Map<String, String> settings)
             throws MeasurementException, InterruptedException {
         Part part = new Part(kind, index);
         Map<String, String> own = new HashMap<>(settings);
-        own.put("data", directory.resolve(part.toString()).toString());
+        own.put("data", data(part).toString());
         add(part, Processes.part(component, own));
     }
 
@@ -156,14 +155,22 @@ final class ChaosStack implements AutoCloseable {
         return what;
     }
 
-    /** Where the clients of an edge connect. */
-    MqttAddress address(int edge) {
-        return new MqttAddress(LOOPBACK, proxies.get(edge).port());
+    /** The MQTT listener of each edge. */
+    List<MqttAddress> addresses() {
+        return List.copyOf(addresses);
     }
 
-    /** The proxy between an edge and its clients. */
-    FaultProxy proxy(int edge) {
-        return proxies.get(edge);
+    /** Deletes the data directory of a part whose process has ended. */
+    void deleteData(Part part) throws MeasurementException {
+        try {
+            TempDirectory.delete(data(part));
+        } catch (IOException e) {
+            throw new MeasurementException("cannot delete the data of " + part, e);
+        }
+    }
+
+    private Path data(Part part) {
+        return directory.resolve(part.toString());
     }
 
     /** The process that was started last for this part. */

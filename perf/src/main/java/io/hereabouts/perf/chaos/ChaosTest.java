@@ -4,7 +4,6 @@ import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.testkit.city.SeededCity;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -45,6 +46,7 @@ final class ChaosTest {
 
     private final Progress progress;
     private final ChaosStack stack;
+    private final Roaming roaming;
     private final ChaosLoad load;
     private final PublishLoop publishLoop;
     private final DropCounters counters = new DropCounters();
@@ -57,8 +59,14 @@ final class ChaosTest {
     private boolean givenUp;
 
     private ChaosTest(
-            ChaosStack stack, ChaosLoad load, PublishLoop publishLoop, Result.Builder result, Progress progress) {
+            ChaosStack stack,
+            Roaming roaming,
+            ChaosLoad load,
+            PublishLoop publishLoop,
+            Result.Builder result,
+            Progress progress) {
         this.stack = stack;
+        this.roaming = roaming;
         this.load = load;
         this.publishLoop = publishLoop;
         this.result = result;
@@ -76,14 +84,11 @@ final class ChaosTest {
             throws MeasurementException, InterruptedException {
         schedule.forEach(step -> progress.line(step.toString()));
         SeededCity city = SeededCity.generate(seed, CITY_SIZE);
-        try (ChaosStack stack = ChaosStack.start(city, withPostgis, progress)) {
-            List<MqttAddress> edges = IntStream.range(0, ChaosStack.EDGES)
-                    .mapToObj(stack::address)
-                    .toList();
-            try (ChaosLoad load = ChaosLoad.open(city, seed, edges);
-                    PublishLoop publishLoop = new PublishLoop(load, rate)) {
-                new ChaosTest(stack, load, publishLoop, result, progress).run(schedule);
-            }
+        try (ChaosStack stack = ChaosStack.start(city, withPostgis, progress);
+                Roaming roaming = new Roaming(stack.addresses(), seed);
+                ChaosLoad load = ChaosLoad.open(city, seed, roaming);
+                PublishLoop publishLoop = new PublishLoop(load, rate)) {
+            new ChaosTest(stack, roaming, load, publishLoop, result, progress).run(schedule);
         }
     }
 
@@ -106,7 +111,7 @@ final class ChaosTest {
         await(step, "stable before the fault", () -> isStable(window.begin()));
         counters.scrape(stack.edges());
         long then = System.nanoTime();
-        FaultInjector.inject(step, stack, () -> counters.scrape(stack.edges()));
+        new FaultInjector(stack, roaming, load, counters).inject(step);
         await(step, "ready after the fault", () -> stack.problem().isEmpty());
         long ready = System.nanoTime();
         await(step, "stable after the fault", () -> isStable(ready));
@@ -116,7 +121,7 @@ final class ChaosTest {
         if (!settles(window)) {
             giveUp(step, "all QoS 1 and 2 messages acknowledged and delivered");
         }
-        close(step, window, then, seconds, recovery / 1e9);
+        close(step, window, seconds, recovery / 1e9);
     }
 
     private boolean isStable(long since) {
@@ -136,20 +141,13 @@ final class ChaosTest {
         return false;
     }
 
-    private void close(Step step, FaultWindow window, long then, double seconds, double recovery)
-            throws InterruptedException {
+    private void close(Step step, FaultWindow window, double seconds, double recovery) throws InterruptedException {
         counters.scrape(stack.edges());
         Map<DropCounters.Drop, Long> counted = counters.sums();
         Map<DropCounters.Drop, Long> inWindow = new HashMap<>(counted);
         countedBefore.forEach((drop, count) -> inWindow.merge(drop, -count, Long::sum));
         countedBefore = counted;
-        long cut = step.fault() != Fault.CUT
-                ? 0
-                : window.inCutConnections(
-                        then - TimeUnit.SECONDS.toNanos(1),
-                        then + TimeUnit.SECONDS.toNanos(1),
-                        client -> ChaosLoad.isOf(client, step.part().index(), ChaosStack.EDGES));
-        List<QosTotals> perQos = window.close(inWindow, cut);
+        List<QosTotals> perQos = window.close(inWindow, window.missingQos0(roaming::wasInFlight));
         recoveries.computeIfAbsent(step.fault(), f -> new ArrayList<>()).add(recovery);
         progress.line(
                 String.format(Locale.ROOT, "%2d  %s: recovered after %.1f s", step.number(), step.what(), recovery));
@@ -182,8 +180,11 @@ final class ChaosTest {
             totals.dropped().forEach((reason, count) -> result.figure(copies(name + ", dropped: " + reason, count)));
             result.figure(copies(name + ", in doubt", totals.inDoubt()))
                     .figure(copies(
-                            name + ", duplicates with the same publication-id",
-                            totals.duplicates().sameId()))
+                            name + ", duplicates, redelivered",
+                            totals.duplicates().redelivered()))
+                    .figure(copies(
+                            name + ", duplicates, unanswered at a kill",
+                            totals.duplicates().unanswered()))
                     .figure(copies(
                             name + ", duplicates, accepted twice",
                             totals.duplicates().acceptedTwice()))
@@ -192,10 +193,25 @@ final class ChaosTest {
                             totals.expected(),
                             totals.delivered() + totals.totalDropped());
         }
+        reportMoves(roaming.moves());
         long lateDuplicates = load.lateDuplicates(2);
         result.invariant("QoS 2: duplicates after the fault window was closed", 0, lateDuplicates)
-                .invariant("sessions lost", 0, load.sessionsLost())
+                .invariant("sessions lost", 0, roaming.sessionsLost())
                 .invariant("guarantee violations", 0, violations.size());
+    }
+
+    private void reportMoves(List<Roaming.Move> moves) {
+        moves.stream()
+                .collect(Collectors.groupingBy(Roaming.Move::fromKilledEdge, TreeMap::new, Collectors.toList()))
+                .forEach((killed, these) -> result.figure(Measurement.each(
+                        "move from a " + (killed ? "killed" : "living") + " edge, until CONNACK",
+                        "ms",
+                        these,
+                        Roaming.Move::millis)));
+        result.invariant(
+                "moves with Session Present 1",
+                moves.size(),
+                moves.stream().filter(Roaming.Move::sessionPresent).count());
     }
 
     private static Measurement copies(String of, long count) {

@@ -20,7 +20,11 @@ enum Fault {
     /** PostgreSQL is stopped at once; the world is in PostGIS then. */
     POSTGIS(8, 15, 15),
     /** The connections between an edge and its clients end, and no new ones can be made. */
-    CUT(2, 6, 12);
+    CUT(2, 6, 12),
+    /** Clients move to the other edge, one after the other. */
+    MOVE(0, 0, 25),
+    /** SIGKILL to an edge, which is started again with the same id and an empty data directory. */
+    DISK(0, 5, 20);
 
     private final int shortest;
     private final int longest;
@@ -42,9 +46,13 @@ enum Fault {
         return recoverySeconds;
     }
 
+    boolean killsEdge() {
+        return this == EDGE || this == DISK;
+    }
+
     /** Whether what was counted as dropped may come after all, because a process was killed before it had its answer. */
     boolean mayOvercountDrops() {
-        return this == EDGE || this == ROUTER || this == KAFKA;
+        return killsEdge() || this == ROUTER || this == KAFKA;
     }
 
     @Override

@@ -3,24 +3,33 @@ package io.hereabouts.perf.chaos;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.testkit.postgis.PostgisMissingException;
 import io.hereabouts.testkit.process.ChildProcess;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Injects the faults of a schedule into a stack, and ends them. No state. */
+/** Injects the faults of a schedule into a stack, and ends them. For one thread. */
 final class FaultInjector {
 
-    private FaultInjector() {}
+    private final ChaosStack stack;
+    private final Roaming roaming;
+    private final ChaosLoad load;
+    private final DropCounters counters;
 
-    /**
-     * Does it and undoes it.
-     *
-     * @param beforeKill called just before a process is gone with all that it knows
-     */
-    static void inject(Step step, ChaosStack stack, Scrape beforeKill)
-            throws MeasurementException, InterruptedException {
+    /** @param counters are scraped just before an edge is killed */
+    FaultInjector(ChaosStack stack, Roaming roaming, ChaosLoad load, DropCounters counters) {
+        this.stack = stack;
+        this.roaming = roaming;
+        this.load = load;
+        this.counters = counters;
+    }
+
+    /** Does it and undoes it. */
+    void inject(Step step) throws MeasurementException, InterruptedException {
         ChildProcess process = stack.process(step.part());
+        roaming.moveAtRandom(step.moves());
         switch (step.fault()) {
-            case EDGE, ROUTER, RESOLVER, KAFKA -> {
-                beforeKill.now();
+            case MOVE -> {}
+            case EDGE, DISK -> killEdge(step);
+            case ROUTER, RESOLVER, KAFKA -> {
                 process.kill();
                 TimeUnit.SECONDS.sleep(step.seconds());
                 stack.restart(step.part());
@@ -47,17 +56,28 @@ final class FaultInjector {
                     throw new MeasurementException("PostGIS", e);
                 }
             }
-            case CUT -> {
-                stack.proxy(step.part().index()).cut();
-                TimeUnit.SECONDS.sleep(step.seconds());
-                stack.proxy(step.part().index()).restore();
-            }
+            case CUT -> roaming.cut(roaming.of(step.part().index()), step.seconds());
         }
     }
 
-    /** Scrapes the drop counters. */
-    @FunctionalInterface
-    interface Scrape {
-        void now() throws InterruptedException;
+    private void killEdge(Step step) throws MeasurementException, InterruptedException {
+        List<String> clients = roaming.of(step.part().index());
+        counters.scrape(stack.edges());
+        long killed = System.nanoTime();
+        stack.process(step.part()).kill();
+        load.edgeKilled(clients);
+        if (step.fault() == Fault.DISK) {
+            stack.deleteData(step.part());
+        }
+        if (step.moves() > 0) {
+            roaming.move(clients, true);
+        }
+        TimeUnit.SECONDS.sleep(step.seconds());
+        stack.restart(step.part());
+        if (step.moves() > 0) {
+            roaming.move(clients, false);
+        } else {
+            roaming.interrupted(clients, killed, System.nanoTime());
+        }
     }
 }

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 
 /**
  * The delivery accounting of one fault: all publications from before it until the stack has recovered. Closed when
@@ -34,6 +35,7 @@ final class FaultWindow {
     private final Duplicates duplicates = new Duplicates();
     private final Guarantees guarantees;
     private final Set<Integer> resent = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> unansweredAtKill = ConcurrentHashMap.newKeySet();
     private final int first;
     private final long begin = System.nanoTime();
 
@@ -70,6 +72,11 @@ final class FaultWindow {
         missing.inDoubt(String.valueOf(publication));
     }
 
+    /** An edge was killed that had not answered these publications. */
+    void unansweredAtKill(Set<Integer> publications) {
+        unansweredAtKill.addAll(publications);
+    }
+
     /**
      * A copy arrived.
      *
@@ -92,9 +99,9 @@ final class FaultWindow {
         return missing.violations().isEmpty();
     }
 
-    /** Copies that an edge had written to a connection that was cut then, at most. */
-    long inCutConnections(long from, long to, java.util.function.Predicate<String> clients) {
-        return missingQos0.between(from, to, clients);
+    /** Missing copies of QoS 0 that match, by client and time of publishing as {@link System#nanoTime}. */
+    long missingQos0(BiPredicate<String, Long> copies) {
+        return missingQos0.count(copies);
     }
 
     /**
@@ -141,7 +148,7 @@ final class FaultWindow {
             long rest = absent
                     - dropped.values().stream().mapToLong(Long::longValue).sum();
             if (qos == 0 && rest > 0 && cut > 0) {
-                dropped.put("connection_cut", Math.min(cut, rest));
+                dropped.put("in_flight", Math.min(cut, rest));
             }
             perQos.add(new QosTotals(
                     qos,
@@ -152,7 +159,8 @@ final class FaultWindow {
                     drops.overcounted(),
                     sums.inDoubt(),
                     new QosTotals.DuplicateCounts(
-                            duplicates.sameId(qos),
+                            duplicates.sameId(qos, p -> !unansweredAtKill.contains(p)),
+                            duplicates.sameId(qos, unansweredAtKill::contains),
                             duplicates.otherId(qos, resent::contains),
                             duplicates.otherId(qos, p -> !resent.contains(p)))));
         }

@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * Copies of QoS 0 that have not come. Edges count publications that they could not bring to Kafka, each of which takes all of
@@ -81,12 +81,11 @@ final class MissingQos0 implements Guarantee {
                 .sum();
     }
 
-    /** Copies of these clients that were published between these times, as {@link System#nanoTime}. */
-    synchronized long between(long from, long to, Predicate<String> clients) {
+    /** Acknowledged copies that match, by client and time of publishing as {@link System#nanoTime}. */
+    synchronized long count(BiPredicate<String, Long> copies) {
         return open.values().stream()
-                .filter(it -> it.acknowledged && it.since - from >= 0 && it.since - to <= 0)
-                .flatMap(it -> it.clients.stream())
-                .filter(clients)
+                .filter(it -> it.acknowledged)
+                .flatMap(it -> it.clients.stream().filter(client -> copies.test(client, it.since)))
                 .count();
     }
 

@@ -4,11 +4,12 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClient;
 import io.hereabouts.perf.harness.MqttClient.Outcome;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,7 +30,7 @@ final class Publisher implements AutoCloseable {
     private final int qos;
     private final MqttClient client;
     private final AtomicInteger connectionsLost;
-    private final AtomicInteger unanswered = new AtomicInteger();
+    private final Set<Integer> unanswered = ConcurrentHashMap.newKeySet();
     private final Deque<Sent> sent = new ArrayDeque<>();
     private final ExecutorService sender = Executors.newSingleThreadExecutor(work -> {
         Thread thread = new Thread(work, "chaos-publisher");
@@ -46,22 +47,9 @@ final class Publisher implements AutoCloseable {
         this.connectionsLost = connectionsLost;
     }
 
-    static Publisher connect(MqttAddress edge, String name, int qos, Runnable sessionLost)
-            throws MeasurementException, InterruptedException {
+    static Publisher connect(Roaming roaming, String name, int qos) throws MeasurementException, InterruptedException {
         AtomicInteger connectionsLost = new AtomicInteger();
-        MqttClient client = MqttClient.connectPersistent(edge, name, m -> {}, new MqttClient.Session() {
-            @Override
-            public void connected(boolean sessionPresent) {
-                if (!sessionPresent) {
-                    sessionLost.run();
-                }
-            }
-
-            @Override
-            public void disconnected() {
-                connectionsLost.incrementAndGet();
-            }
-        });
+        MqttClient client = roaming.connect(name, m -> {}, connectionsLost::incrementAndGet);
         return new Publisher(name, qos, client, connectionsLost);
     }
 
@@ -78,7 +66,7 @@ final class Publisher implements AutoCloseable {
      * who publishes while much is unanswered, and nobody else is to wait for that.
      */
     void publish(FaultWindow window, int publication, String topic, String entity) {
-        unanswered.incrementAndGet();
+        unanswered.add(publication);
         sender.execute(() -> send(window, publication, topic, entity));
     }
 
@@ -93,7 +81,7 @@ final class Publisher implements AutoCloseable {
                         .build())
                 .thenAccept(outcome -> {
                     answered(new Sent(window, publication, System.nanoTime(), before), outcome);
-                    unanswered.decrementAndGet();
+                    unanswered.remove(publication);
                 });
     }
 
@@ -126,10 +114,15 @@ final class Publisher implements AutoCloseable {
         }
     }
 
+    /** The publications that wait for their answer now. */
+    Set<Integer> unanswered() {
+        return Set.copyOf(unanswered);
+    }
+
     /** Whether it knows all that it will ever know. */
     boolean isDone() {
         synchronized (sent) {
-            return sent.isEmpty() && unanswered.get() == 0;
+            return sent.isEmpty() && unanswered.isEmpty();
         }
     }
 

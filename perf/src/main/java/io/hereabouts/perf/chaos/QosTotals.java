@@ -31,18 +31,22 @@ record QosTotals(
     /**
      * Duplicates, by cause.
      *
-     * @param sameId with the publication-id of the first
+     * @param redelivered with the publication-id of the first
+     * @param unanswered the same, of a PUBLISH that a killed edge had not answered
      * @param acceptedTwice with another one, of a publication that was sent again after the connection was lost
      * @param unexplained with another one, of any other publication
      */
-    record DuplicateCounts(long sameId, long acceptedTwice, long unexplained) {
+    record DuplicateCounts(long redelivered, long unanswered, long acceptedTwice, long unexplained) {
         DuplicateCounts plus(DuplicateCounts other) {
             return new DuplicateCounts(
-                    sameId + other.sameId, acceptedTwice + other.acceptedTwice, unexplained + other.unexplained);
+                    redelivered + other.redelivered,
+                    unanswered + other.unanswered,
+                    acceptedTwice + other.acceptedTwice,
+                    unexplained + other.unexplained);
         }
 
         long total() {
-            return sameId + acceptedTwice + unexplained;
+            return redelivered + unanswered + acceptedTwice + unexplained;
         }
     }
 
@@ -51,7 +55,7 @@ record QosTotals(
     }
 
     static QosTotals empty(int qos) {
-        return new QosTotals(qos, 0, 0, 0, new TreeMap<>(), 0, 0, new DuplicateCounts(0, 0, 0));
+        return new QosTotals(qos, 0, 0, 0, new TreeMap<>(), 0, 0, new DuplicateCounts(0, 0, 0, 0));
     }
 
     long totalDropped() {
@@ -85,12 +89,11 @@ record QosTotals(
      */
     List<String> violations(Fault fault, long bound) {
         List<String> violations = new ArrayList<>();
-        boolean edgeKilled = fault == Fault.EDGE;
         if (unexplained() > 0) {
             violations.add(unexplained() + " copies were neither delivered nor counted as dropped");
         }
         // what the edge did not know to be written when a connection broke counts as dropped, and may have come
-        long uncertain = qos == 0 && fault == Fault.CUT ? bound : 0;
+        long uncertain = qos == 0 && (fault == Fault.CUT || fault == Fault.MOVE) ? bound : 0;
         if (overcounted > uncertain && !fault.mayOvercountDrops()) {
             violations.add(
                     overcounted + " drops were counted beyond what is missing, at most " + uncertain + " may be");
@@ -99,16 +102,15 @@ record QosTotals(
             violations.add(
                     duplicates.unexplained() + " duplicates with another publication-id, although nothing was resent");
         }
-        if (qos != 1 && !edgeKilled && duplicates.sameId() > 0) {
-            violations.add(duplicates.sameId() + " duplicates, although no edge was killed");
+        if (qos != 1 && duplicates.redelivered() > 0) {
+            violations.add(duplicates.redelivered() + " copies were redelivered");
         }
         if (qos == 2 && duplicates.acceptedTwice() > 0) {
             violations.add(duplicates.acceptedTwice()
                     + " duplicates of publications accepted twice, with another publication-id");
         }
-        if (edgeKilled && duplicates.sameId() > bound) {
-            violations.add(
-                    duplicates.sameId() + " duplicates with the same publication-id, at most " + bound + " may be");
+        if (qos == 1 && fault.killsEdge() && duplicates.redelivered() > bound) {
+            violations.add(duplicates.redelivered() + " copies were redelivered, at most " + bound + " may be");
         }
         return violations.stream().map(line -> "QoS " + qos + ": " + line).toList();
     }
@@ -134,8 +136,9 @@ record QosTotals(
         if (duplicates.total() > 0) {
             text.append(String.format(
                     Locale.ROOT,
-                    " (%,d with the same publication-id, %,d accepted twice, %,d otherwise)",
-                    duplicates.sameId(),
+                    " (%,d redelivered, %,d unanswered at a kill, %,d accepted twice, %,d otherwise)",
+                    duplicates.redelivered(),
+                    duplicates.unanswered(),
                     duplicates.acceptedTwice(),
                     duplicates.unexplained()));
         }

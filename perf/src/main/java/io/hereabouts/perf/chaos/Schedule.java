@@ -16,7 +16,34 @@ final class Schedule {
     private static final int MAX_PAUSE_SECONDS = 8;
     private static final List<Kind> KINDS = List.of(Kind.values());
 
+    /** Of {@link #ofMoves}. */
+    static final int MOVES_PER_KILL = 200;
+
+    private static final int MOVES_PER_STEP = 100;
+
+    /** Hand-overs are then still in progress when the edge is killed. */
+    private static final int MOVES_BEFORE_KILL = 20;
+
     private Schedule() {}
+
+    /**
+     * Moves, and after each {@value #MOVES_PER_KILL} of them a kill: of each edge in turn, with its disk and without.
+     * Each step is due as soon as the one before is over.
+     *
+     * @param moves a multiple of {@value #MOVES_PER_KILL}; includes those from a killed edge and back
+     */
+    static List<Step> ofMoves(long seed, int moves, int edges, int clientsPerEdge) {
+        Random random = new Random(seed);
+        List<Step> steps = new ArrayList<>();
+        int between = MOVES_PER_KILL - MOVES_BEFORE_KILL - 2 * clientsPerEdge;
+        for (int kill = 0; kill < moves / MOVES_PER_KILL; kill++) {
+            Part edge = new Part(Kind.EDGE, kill / 2 % edges);
+            Fault fault = kill % 2 == 0 ? Fault.DISK : Fault.EDGE;
+            steps.add(new Step(steps.size() + 1, 0, Fault.MOVE, edge, 0, between));
+            steps.add(new Step(steps.size() + 1, 0, fault, edge, fault.seconds(random), MOVES_BEFORE_KILL));
+        }
+        return steps;
+    }
 
     /**
      * All faults in turn, each turn in another order, as long as there is time. The first turn has its first fault in any case.
@@ -39,7 +66,9 @@ final class Schedule {
                 if (end > seconds && !steps.isEmpty()) {
                     return steps;
                 }
-                steps.add(new Step(steps.size() + 1, begin, fault, part, lasts));
+                boolean failover = fault.killsEdge() && faults.contains(Fault.MOVE) && random.nextBoolean();
+                int moves = fault == Fault.MOVE ? MOVES_PER_STEP : failover ? MOVES_BEFORE_KILL : 0;
+                steps.add(new Step(steps.size() + 1, begin, fault, part, lasts, moves));
                 at = end;
             }
         }
@@ -47,8 +76,8 @@ final class Schedule {
 
     private static Part part(Fault fault, int turn, int edges, int routers, Random random) {
         return switch (fault) {
-            case EDGE -> new Part(Kind.EDGE, turn % edges);
-            case CUT -> new Part(Kind.EDGE, (turn + 1) % edges);
+            case EDGE, MOVE -> new Part(Kind.EDGE, turn % edges);
+            case CUT, DISK -> new Part(Kind.EDGE, (turn + 1) % edges);
             case ROUTER -> new Part(Kind.ROUTER, turn % routers);
             case RESOLVER, POSTGIS -> new Part(Kind.RESOLVER, 0);
             case KAFKA, OUTAGE -> new Part(Kind.KAFKA, 0);

@@ -7,8 +7,10 @@ package io.hereabouts.perf.chaos;
  * @param at second at which it is due, counted from the first publication; later if an earlier one takes longer
  * @param part whom it hits; of {@link Fault#CUT} the edge, of {@link Fault#POSTGIS} the resolver that asks it
  * @param seconds that it lasts
+ * @param moves of random clients directly before the fault, an even number; if there are any, the clients of a killed
+ *     edge move to the other one, and back when it has started again
  */
-record Step(int number, int at, Fault fault, Part part, int seconds) {
+record Step(int number, int at, Fault fault, Part part, int seconds, int moves) {
 
     /** A process of the stack. */
     record Part(Kind kind, int index) {
@@ -33,15 +35,18 @@ record Step(int number, int at, Fault fault, Part part, int seconds) {
 
     /** Without when. */
     String what() {
+        String after = " after " + seconds + " s";
         String what =
                 switch (fault) {
-                    case EDGE, ROUTER, RESOLVER, KAFKA -> "SIGKILL " + part + ", started again";
-                    case STALL -> "SIGSTOP " + part + ", SIGCONT";
-                    case OUTAGE -> part + " stopped, started again";
-                    case POSTGIS -> "PostGIS stopped, started again";
-                    case CUT -> "clients of " + part + " disconnected, restored";
+                    case EDGE, ROUTER, RESOLVER, KAFKA -> "SIGKILL " + part + ", started again" + after;
+                    case DISK -> "SIGKILL " + part + ", started again without its data" + after;
+                    case STALL -> "SIGSTOP " + part + ", SIGCONT" + after;
+                    case OUTAGE -> part + " stopped, started again" + after;
+                    case POSTGIS -> "PostGIS stopped, started again" + after;
+                    case CUT -> "clients of " + part + " disconnected, restored" + after;
+                    case MOVE -> moves + " moves";
                 };
-        return what + " after " + seconds + " s";
+        return fault.killsEdge() && moves > 0 ? moves + " moves, " + what + "; its clients move" : what;
     }
 
     @Override

@@ -47,7 +47,7 @@ final class AlternativesBenchmark extends Benchmark {
     private StackOptions stack;
 
     @Mixin
-    private LoadOptions load = new LoadOptions(500, 10, 128);
+    private LoadOptions load = new LoadOptions(500, 10, 200, 128);
 
     @Mixin
     private BaselineOptions baseline;
@@ -131,6 +131,7 @@ final class AlternativesBenchmark extends Benchmark {
                         prefix,
                         IntStream.range(0, entities).mapToObj(world::id).toList(),
                         way == Way.SPATIAL,
+                        1,
                         IntStream.range(0, zones)
                                 .mapToObj(zone -> subscriber(world, way, prefix, zone))
                                 .toList(),
@@ -151,7 +152,12 @@ final class AlternativesBenchmark extends Benchmark {
                                 .toList();
                     case QUERY -> List.of(QueryService.topicFilter(prefix, world.zoneId(zone)));
                 };
+        String descriptor = way == Way.SPATIAL ? world.descriptor(zone) : null;
         return new Load.Subscriber(
-                topicFilters, way == Way.SPATIAL ? world.descriptor(zone) : null, inZone, way == Way.ALL);
+                topicFilters.stream()
+                        .map(filter -> new Load.Subscription(filter, descriptor))
+                        .toList(),
+                inZone,
+                way == Way.ALL);
     }
 }

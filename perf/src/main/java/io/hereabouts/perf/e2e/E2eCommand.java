@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             PublishBenchmark.class,
             SubscribeBenchmark.class,
             FloodBenchmark.class,
+            BerlinBenchmark.class,
             AlternativesBenchmark.class
         })
 public final class E2eCommand {}

@@ -39,21 +39,21 @@ final class FloodBenchmark extends Benchmark {
     @FunctionalInterface
     private interface Disturbance {
         /** Returns soon after it is not to go on, when nothing of it is in flight. */
-        void run(BooleanSupplier running) throws InterruptedException;
+        void run(BooleanSupplier running) throws MeasurementException, InterruptedException;
     }
 
     @Mixin
     private StackOptions stack;
 
     @Mixin
-    private LoadOptions load = new LoadOptions(100, 20, 1_024);
+    private LoadOptions load = new LoadOptions(100, 20, 200, 1_024);
 
     @Option(names = "--subscribers", description = "clients that are measured")
     @Range(max = 1_000)
     private int subscribers = 5;
 
     @Option(names = "--crowd", description = "subscribers that all get one message per second")
-    @Range(max = 20_000)
+    @Range(max = 1_000_000)
     private int crowd = 10_000;
 
     private final Map<String, Disturbance> disturbances = new LinkedHashMap<>();

@@ -1,20 +1,17 @@
 package io.hereabouts.perf.e2e;
 
-import com.hivemq.client.mqtt.datatypes.MqttTopic;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Queue;
+import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,17 +19,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One publisher and its subscribers on one broker, connected from {@link #open} until closed; every subscriber is to get
- * what it wants. Rounds are published by the thread that asks for them, one at a time.
+ * Publishers and their subscribers on one broker, connected from {@link #open} until closed. Subscribers have
+ * persistent sessions, and each is to get what it wants. The calling thread publishes the rounds, one at a time.
  */
 final class Load implements AutoCloseable {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+    private static final int SESSION_EXPIRY_SECONDS = 600;
+    private static final int WRITE_BYTES = 1 << 16;
 
     /** Subscribers that connect at the same time. */
     private static final int CONCURRENT_CONNECTS = 16;
@@ -43,6 +43,7 @@ final class Load implements AutoCloseable {
      * @param topicPrefix of this run's messages only
      * @param entities one topic name each, which ends with the number of the entity
      * @param spatial whether messages say their entity
+     * @param publishers connections among which the entities are shared out
      * @param seed of the order of entities
      */
     record Plan(
@@ -50,6 +51,7 @@ final class Load implements AutoCloseable {
             String topicPrefix,
             List<String> entities,
             boolean spatial,
+            int publishers,
             List<Subscriber> subscribers,
             int qos,
             int payload,
@@ -59,7 +61,7 @@ final class Load implements AutoCloseable {
             subscribers = List.copyOf(subscribers);
         }
 
-        /** A plan in which all subscribers get every message of a tiny world, by a neighborhood or without one. */
+        /** A plan in which all subscribers get every message of one publisher, by a neighborhood or without one. */
         static Plan ofAll(
                 RunId run,
                 String topic,
@@ -70,13 +72,16 @@ final class Load implements AutoCloseable {
                 int payload,
                 long seed) {
             String prefix = run.prefix() + "/" + topic;
-            Subscriber each =
-                    new Subscriber(List.of(prefix + "/#"), spatial ? world.descriptor(0) : null, entity -> true, false);
+            Subscriber each = new Subscriber(
+                    List.of(new Subscription(prefix + "/#", spatial ? world.descriptor(0) : null)),
+                    entity -> true,
+                    false);
             return new Plan(
                     run.value(),
                     prefix,
                     world.detectors(),
                     spatial,
+                    1,
                     Collections.nCopies(subscribers, each),
                     qos,
                     payload,
@@ -93,121 +98,166 @@ final class Load implements AutoCloseable {
     /**
      * Who is to get something.
      *
-     * @param topicFilters what it subscribes to
-     * @param descriptor of the neighborhood to subscribe to; null for none
      * @param wants whether it is to get the messages of this entity
      * @param filtersLocally whether it throws away what it does not want; if not, that must not come
      */
-    record Subscriber(
-            List<String> topicFilters, @Nullable String descriptor, IntPredicate wants, boolean filtersLocally) {}
+    record Subscriber(List<Subscription> subscriptions, IntPredicate wants, boolean filtersLocally) {}
 
-    private record Template(MqttTopic topic, Mqtt5UserProperties properties, int copies) {}
+    /**
+     * A topic filter and its neighborhood.
+     *
+     * @param descriptor null for a plain subscription
+     */
+    record Subscription(String topicFilter, @Nullable String descriptor) {}
+
+    @SuppressWarnings("ArrayRecordComponent") // encoded once, and never compared
+    private record Template(LoadClient publisher, byte[] topic, byte[] properties, int copies) {}
 
     private final Plan plan;
+    private final LoadClients clients;
     private final List<Template> templates = new ArrayList<>();
-    private final MqttClient publisher;
-    private final Queue<MqttClient> clients = new ConcurrentLinkedQueue<>();
+    private final PacketWriter writer = new PacketWriter(WRITE_BYTES);
     private final LongAdder foreign = new LongAdder();
     private final LongAdder discarded = new LongAdder();
     private final Random random;
     private int rounds;
     private volatile @Nullable Round current;
 
-    private Load(Plan plan, MqttClient publisher) {
+    private Load(Plan plan, LoadClients clients) {
         this.plan = plan;
-        this.publisher = publisher;
+        this.clients = clients;
         this.random = new Random(plan.seed());
-        for (String entity : plan.entities()) {
-            int number = templates.size();
-            templates.add(new Template(
-                    MqttTopic.of(plan.topicPrefix() + "/" + number),
-                    plan.spatial() ? MqttClient.about(entity) : Mqtt5UserProperties.of(),
-                    plan.copies(number)));
-        }
     }
 
     /** Connects and subscribes. */
     static Load open(MqttAddress broker, Plan plan) throws MeasurementException, InterruptedException {
-        String name = plan.topicPrefix().replace('/', '-');
-        Load load = new Load(plan, MqttClient.connect(broker, name + "-publisher", m -> {}));
-        ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_CONNECTS);
         try {
-            List<Callable<Void>> all = new ArrayList<>();
-            for (int s = 0; s < plan.subscribers().size(); s++) {
-                int number = s;
-                all.add(() -> {
-                    load.subscribe(broker, name + "-" + number, number);
-                    return null;
-                });
+            Load load = new Load(plan, LoadClients.of(broker));
+            try {
+                load.connectPublishers();
+                load.connectSubscribers();
+                return load;
+            } catch (IOException | RuntimeException | InterruptedException e) {
+                load.close();
+                throw e;
             }
-            for (Future<Void> each : threads.invokeAll(all)) {
-                each.get();
-            }
-            return load;
-        } catch (ExecutionException e) {
-            load.close();
-            throw new MeasurementException("a subscriber", e.getCause() == null ? e : e.getCause());
-        } catch (RuntimeException | InterruptedException e) {
-            threads.shutdownNow();
-            load.close();
-            throw e;
-        } finally {
-            threads.shutdown();
+        } catch (IOException e) {
+            throw new MeasurementException("cannot connect and subscribe at " + broker, e);
         }
     }
 
-    private void subscribe(MqttAddress broker, String id, int number)
-            throws MeasurementException, InterruptedException {
-        Subscriber subscriber = plan.subscribers().get(number);
-        MqttClient client = MqttClient.connect(broker, id, m -> received(number, m));
-        clients.add(client);
-        for (String topicFilter : subscriber.topicFilters()) {
-            client.subscribeOrFail(topicFilter, plan.qos(), subscriber.descriptor(), "perf");
+    private void connectPublishers() throws IOException, InterruptedException {
+        List<LoadClient> publishers = new ArrayList<>();
+        for (int p = 0; p < plan.publishers(); p++) {
+            publishers.add(clients.connect(clientId("publisher-" + p), 0, new Listener(-1)));
         }
+        for (String entity : plan.entities()) {
+            int number = templates.size();
+            templates.add(new Template(
+                    publishers.get(number % publishers.size()),
+                    PacketWriter.string(plan.topicPrefix() + "/" + number),
+                    plan.spatial()
+                            ? PacketWriter.userProperties(NAMES.entity(), entity)
+                            : PacketWriter.userProperties(),
+                    plan.copies(number)));
+        }
+    }
+
+    private void connectSubscribers() throws IOException, InterruptedException {
+        ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_CONNECTS);
+        try {
+            List<Future<?>> all = new ArrayList<>();
+            for (int s = 0; s < plan.subscribers().size(); s++) {
+                int number = s;
+                all.add(threads.submit(() -> {
+                    subscribe(number);
+                    return null;
+                }));
+            }
+            for (Future<?> each : all) {
+                each.get();
+            }
+        } catch (ExecutionException e) {
+            clients.check();
+            throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private void subscribe(int number) throws IOException, InterruptedException {
+        LoadClient client =
+                clients.connect(clientId(String.valueOf(number)), SESSION_EXPIRY_SECONDS, new Listener(number));
+        int neighborhoods = 0;
+        for (Subscription each : plan.subscribers().get(number).subscriptions()) {
+            String descriptor = each.descriptor();
+            if (descriptor == null) {
+                client.subscribe(each.topicFilter(), plan.qos());
+            } else {
+                String id = "n" + neighborhoods++;
+                client.subscribe(
+                        each.topicFilter(), plan.qos(), NAMES.neighborhood(), descriptor, NAMES.neighborhoodId(), id);
+            }
+        }
+    }
+
+    private String clientId(String suffix) {
+        return plan.topicPrefix().replace('/', '-') + "-" + suffix;
     }
 
     /**
      * Open loop: a message is due at fixed intervals, whatever became of those before, and its latency counts from when
      * it was due.
      */
-    Round atRate(int perSecond, Duration duration) throws InterruptedException {
-        Round round = begin(0);
+    Round atRate(int perSecond, Duration duration) throws MeasurementException, InterruptedException {
+        Round round = begin();
         long begin = System.nanoTime();
-        int count = Math.toIntExact(duration.toNanos() * perSecond / TimeUnit.SECONDS.toNanos(1));
-        for (int n = 0; n < count; n++) {
-            long due = begin + n * TimeUnit.SECONDS.toNanos(1) / perSecond;
-            for (long wait = due - System.nanoTime(); wait > 0; wait = due - System.nanoTime()) {
-                LockSupport.parkNanos(wait);
-                if (Thread.interrupted()) {
-                    throw new InterruptedException();
+        int count = Math.toIntExact(duration.toMillis() * perSecond / 1_000);
+        try {
+            for (int n = 0; n < count; n++) {
+                long due = begin + n * TimeUnit.SECONDS.toNanos(1) / perSecond;
+                while (due - System.nanoTime() > 0) {
+                    writer.flush();
+                    LockSupport.parkNanos(due - System.nanoTime());
                 }
+                Template template = next();
+                await(round, template.publisher()::mayPublish);
+                publish(round, template, n, due);
             }
-            publish(round, next(), n, due);
+            return end(round);
+        } catch (IOException e) {
+            throw new MeasurementException("cannot publish", e);
         }
-        round.await();
-        return round;
     }
 
     /** Closed loop: as fast as copies arrive, with so many messages in flight. */
     Round atFullSpeed(int window, Duration duration) throws MeasurementException, InterruptedException {
-        Round round = begin(
-                window * templates.stream().mapToInt(Template::copies).max().orElseThrow());
+        Round round = begin();
+        long copies = (long) window
+                * templates.stream().mapToInt(Template::copies).max().orElseThrow();
         long end = System.nanoTime() + duration.toNanos();
-        for (int n = 0; System.nanoTime() < end; n++) {
-            Template template = next();
-            if (!round.window().tryAcquire(template.copies(), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new MeasurementException(
-                        "timed out waiting for deliveries: " + round.delivered() + " of " + round.expected());
+        try {
+            for (int n = 0; System.nanoTime() < end; n++) {
+                Template template = next();
+                await(round, () -> template.publisher().mayPublish() && round.inFlight() + template.copies() <= copies);
+                publish(round, template, n, System.nanoTime());
             }
-            publish(round, template, n, System.nanoTime());
+            return end(round);
+        } catch (IOException e) {
+            throw new MeasurementException("cannot publish", e);
         }
-        round.await();
+    }
+
+    private Round begin() {
+        Round round = new Round(rounds++, plan.subscribers().size(), templates.size());
+        current = round;
         return round;
     }
 
-    private Round begin(int window) {
-        Round round = new Round(rounds++, plan.subscribers().size(), templates.size(), window);
-        current = round;
+    private Round end(Round round) throws IOException, InterruptedException {
+        writer.flush();
+        round.await();
+        clients.check();
         return round;
     }
 
@@ -215,53 +265,75 @@ final class Load implements AutoCloseable {
         return templates.get(random.nextInt(templates.size()));
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are counted
-    private void publish(Round round, Template template, int sequence, long due) {
-        PayloadHeader header = new PayloadHeader(plan.run(), round.number(), sequence, due);
+    private void await(Round round, BooleanSupplier mayPublish) throws IOException, InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        if (!mayPublish.getAsBoolean()) {
+            writer.flush();
+            if (!clients.await(mayPublish)) {
+                throw new IOException("timed out with " + round.acknowledged() + " of " + round.published()
+                        + " messages acknowledged, " + round.delivered() + " of " + round.expected()
+                        + " copies delivered");
+            }
+        }
+    }
+
+    private void publish(Round round, Template template, int sequence, long due) throws IOException {
+        byte[] payload = new PayloadHeader(plan.run(), round.number(), sequence, due).payload(plan.payload());
         round.published(template.copies());
-        publisher
-                .publish(Mqtt5Publish.builder()
-                        .topic(template.topic())
-                        .qos(MqttClient.qos(plan.qos()))
-                        .payload(header.payload(plan.payload()))
-                        .userProperties(template.properties())
-                        .build())
-                .thenAccept(round::answered);
+        template.publisher().publish(writer, plan.qos(), template.topic(), template.properties(), payload);
     }
 
-    private void received(int subscriber, Mqtt5Publish message) {
-        long now = System.nanoTime();
-        Round round = current;
-        int entity = entity(message.getTopic().toString());
-        Subscriber whose = plan.subscribers().get(subscriber);
-        if (entity >= 0 && whose.filtersLocally() && !whose.wants().test(entity)) {
-            discarded.increment();
-            return;
+    /** Notifies the current round of what one client gets. */
+    private final class Listener implements LoadClient.Listener {
+        private final int subscriber;
+
+        /** @param subscriber its number; -1 for a publisher */
+        Listener(int subscriber) {
+            this.subscriber = subscriber;
         }
-        PayloadHeader header = PayloadHeader.of(message.getPayloadAsBytes()).orElse(null);
-        if (round == null
-                || header == null
-                || entity < 0
-                || !whose.wants().test(entity)
-                || header.run() != plan.run()
-                || header.round() != round.number()) {
-            foreign.increment();
-        } else {
-            round.received(subscriber, header, entity, now);
+
+        @Override
+        public void answered(boolean accepted) {
+            Objects.requireNonNull(current).answered(accepted);
+        }
+
+        @Override
+        public void received(ByteBuffer topic, ByteBuffer payload, long nanos) {
+            Round round = current;
+            int entity = entity(topic);
+            Subscriber whose = plan.subscribers().get(subscriber);
+            boolean wanted = entity >= 0 && whose.wants().test(entity);
+            if (entity >= 0 && !wanted && whose.filtersLocally()) {
+                discarded.increment();
+                return;
+            }
+            PayloadHeader header = PayloadHeader.of(payload).orElse(null);
+            if (round == null
+                    || header == null
+                    || !wanted
+                    || header.run() != plan.run()
+                    || header.round() != round.number()) {
+                foreign.increment();
+            } else {
+                round.received(subscriber, header, entity, nanos);
+            }
         }
     }
 
-    /** The entity of a topic name of ours; -1 for another one. */
-    private int entity(String topic) {
-        if (!topic.startsWith(plan.topicPrefix())) {
-            return -1;
+    /** The entity whose number is the last level of a topic name; -1 if there is none. */
+    private int entity(ByteBuffer topic) {
+        int entities = plan.entities().size();
+        int entity = 0;
+        for (int at = topic.limit() - 1, weight = 1; at >= 0 && entity < entities; at--, weight *= 10) {
+            int next = topic.get(at);
+            if (next < '0' || next > '9') {
+                return next == '/' ? entity : -1;
+            }
+            entity += (next - '0') * weight;
         }
-        try {
-            int entity = Integer.parseInt(topic, topic.lastIndexOf('/') + 1, topic.length(), 10);
-            return entity < templates.size() ? entity : -1;
-        } catch (NumberFormatException e) {
-            return -1;
-        }
+        return -1;
     }
 
     /** Copies that arrived to those who sort themselves and do not want them, since the beginning. */
@@ -289,7 +361,6 @@ final class Load implements AutoCloseable {
 
     @Override
     public void close() {
-        publisher.close();
-        clients.forEach(MqttClient::close);
+        clients.close();
     }
 }

@@ -25,6 +25,7 @@ final class LoadCandidate {
     private record Figure(String title, String unit) {}
 
     private static final Figure P50 = new Figure("p50", "ms");
+    private static final Figure THROUGHPUT = new Figure("throughput", "publications/s");
 
     private final String name;
     private final Load load;
@@ -70,7 +71,7 @@ final class LoadCandidate {
     }
 
     /** Runs a latency round and returns its summary. */
-    private String latency(LoadOptions options) throws InterruptedException {
+    private String latency(LoadOptions options) throws MeasurementException, InterruptedException {
         Round round = load.atRate(options.rate, options.roundLength());
         rounds.add(round);
         add(P50, round.millis(50));
@@ -88,7 +89,7 @@ final class LoadCandidate {
         Round round = load.atFullSpeed(options.window, options.roundLength());
         rounds.add(round);
         double published = Math.max(1, round.published());
-        add(new Figure("throughput", "publications/s"), round.rate());
+        add(THROUGHPUT, round.rate());
         add(
                 new Figure("copies sent to subscribers per publication", "copies"),
                 (round.delivered() + load.discarded() - discarded) / published);
@@ -106,6 +107,11 @@ final class LoadCandidate {
     /** The median latency ÷ that of the other one. */
     Measurement p50Ratio(LoadCandidate other) {
         return ratio(P50, other);
+    }
+
+    /** The throughput ÷ that of the other one. */
+    Measurement throughputRatio(LoadCandidate other) {
+        return ratio(THROUGHPUT, other);
     }
 
     private void add(Figure figure, double value) {

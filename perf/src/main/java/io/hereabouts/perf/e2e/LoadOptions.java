@@ -23,17 +23,18 @@ final class LoadOptions {
     int rounds = 3;
 
     @Option(names = "--window", description = "publications in flight at full speed")
-    @Range(max = 1_000)
-    int window = 200;
+    @Range(max = 100_000)
+    int window;
 
     @Option(names = "--payload", description = "bytes per publication")
     @Range(min = PayloadHeader.BYTES, max = 1_000_000)
     int payload;
 
     /** With the defaults that differ between benchmarks. */
-    LoadOptions(int rate, int warmUp, int payload) {
+    LoadOptions(int rate, int warmUp, int window, int payload) {
         this.rate = rate;
         this.warmUp = warmUp;
+        this.window = window;
         this.payload = payload;
     }
 

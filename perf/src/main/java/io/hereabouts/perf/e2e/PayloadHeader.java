@@ -26,11 +26,10 @@ record PayloadHeader(long run, int round, int sequence, long intendedNanos) {
     }
 
     /** What a payload says; empty if it is too short to be ours. */
-    static Optional<PayloadHeader> of(byte[] payload) {
-        if (payload.length < BYTES) {
+    static Optional<PayloadHeader> of(ByteBuffer from) {
+        if (from.remaining() < BYTES) {
             return Optional.empty();
         }
-        ByteBuffer from = ByteBuffer.wrap(payload);
         return Optional.of(new PayloadHeader(from.getLong(), from.getInt(), from.getInt(), from.getLong()));
     }
 }

@@ -8,7 +8,6 @@ import io.hereabouts.perf.harness.Target;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -20,25 +19,31 @@ import picocli.CommandLine.Option;
         name = "publish",
         description = {
             "Measures latency and throughput from one publisher to its subscribers.",
-            "The baseline is the same clients on HiveMQ CE without Hereabouts."
+            "The baseline is the same clients on HiveMQ CE in memory, without Hereabouts."
         })
 final class PublishBenchmark extends Benchmark {
-    private static final double MAX_TIMES_PLAIN = 3;
+    private static final double MAX_TIMES_PLAIN = 4;
     private static final double MAX_MILLIS = 3;
     private static final int TARGET_RATE = 1_000;
+
+    /** The throughput ÷ the baseline's that is required, and that is aimed at. */
+    private record Share(int qos, int subscribers, double floor, double aim) {}
+
+    private static final List<Share> SHARES =
+            List.of(new Share(0, 1, 0.3, 0.6), new Share(1, 1, 0.4, 0.9), new Share(1, 20, 0.5, 1.0));
 
     @Mixin
     private StackOptions stack;
 
     @Mixin
-    private LoadOptions load = new LoadOptions(TARGET_RATE, 10, 128);
+    private LoadOptions load = new LoadOptions(TARGET_RATE, 120, 4_000, 100);
 
     @Mixin
     private BaselineOptions baseline;
 
     @Option(names = "--subscribers", description = "clients that each get every message")
     @Range(max = 1_000)
-    private int subscribers = 5;
+    private int subscribers = 1;
 
     @Option(names = "--entities", description = "entities in the neighborhood")
     @Range(max = TinyWorld.MAX_DETECTORS)
@@ -60,6 +65,11 @@ final class PublishBenchmark extends Benchmark {
                     result.target(Target.atMost(MAX_TIMES_PLAIN, ours.p50Ratio(theirs)))
                             .target(Target.atMost(MAX_MILLIS, ours.p50()));
                 }
+                SHARES.stream()
+                        .filter(share -> share.qos() == baseline.qos && share.subscribers() == subscribers)
+                        // targets are upper limits, so this one is of the inverse
+                        .forEach(share -> result.target(Target.atMost(1 / share.floor(), theirs.throughputRatio(ours)))
+                                .note("throughput, stack ÷ plain: at least " + share.floor() + ", aim " + share.aim()));
             }
         }
         result.note("latency: from when a message was due to its arrival at each subscriber; open loop at " + load.rate
@@ -78,8 +88,6 @@ final class PublishBenchmark extends Benchmark {
                     "plain: no plain broker was named, so these are messages without entity on the stack's own edge");
             return fixture.edge();
         }
-        result.note("both brokers keep sessions in "
-                + fixture.persistence().name().toLowerCase(Locale.ROOT) + " (mqtt.persistence)");
         return fixture.plainBroker();
     }
 

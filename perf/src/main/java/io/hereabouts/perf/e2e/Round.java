@@ -2,7 +2,6 @@ package io.hereabouts.perf.e2e;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -17,31 +16,27 @@ final class Round {
     private final int number;
     private final List<SubscriberStats> subscriberStats;
     private final Histogram micros = new ConcurrentHistogram(DIGITS);
-    private final Semaphore window;
+    private final LongAdder delivered = new LongAdder();
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final long beginNanos = System.nanoTime();
     private final LongAdder published = new LongAdder();
     private final LongAdder expectedCopies = new LongAdder();
 
-    /**
-     * @param window copies that may be in flight at the start; one more may for each that comes
-     */
-    Round(int number, int subscribers, int entities, int window) {
+    Round(int number, int subscribers, int entities) {
         this.number = number;
         this.subscriberStats = IntStream.range(0, subscribers)
                 .mapToObj(s -> new SubscriberStats(entities, micros))
                 .toList();
-        this.window = new Semaphore(window);
     }
 
     int number() {
         return number;
     }
 
-    /** Permits for copies that may be in flight, released as they come. */
-    Semaphore window() {
-        return window;
+    /** Copies that are owed and have not come. */
+    long inFlight() {
+        return expected() - delivered();
     }
 
     /** One more was published, which so many subscribers are to get. */
@@ -56,7 +51,7 @@ final class Round {
 
     void received(int subscriber, PayloadHeader header, int entity, long now) {
         if (subscriberStats.get(subscriber).received(header.sequence(), entity, now, now - header.intendedNanos())) {
-            window.release();
+            delivered.increment();
         }
     }
 
@@ -80,7 +75,7 @@ final class Round {
 
     /** Copies that arrived, each once. */
     long delivered() {
-        return subscriberStats.stream().mapToLong(SubscriberStats::distinct).sum();
+        return delivered.sum();
     }
 
     long duplicates() {

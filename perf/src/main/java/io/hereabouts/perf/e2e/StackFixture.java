@@ -12,7 +12,6 @@ import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -143,23 +142,11 @@ final class StackFixture implements AutoCloseable {
                 LOOPBACK, keep(Processes.edge(id, own, isExternal)).port("mqtt"));
     }
 
-    /** Where the stack's broker keeps sessions. */
-    StackSettings.Persistence persistence() throws MeasurementException {
-        try {
-            return settings().mqtt().persistence();
-        } catch (InvalidSettingsException e) {
-            throw new MeasurementException("settings", e);
-        }
-    }
-
-    /** Starts a broker without the bridge, which keeps sessions where the stack's does. */
+    /** Starts a broker without the bridge, which keeps sessions in memory. */
     MqttAddress plainBroker() throws MeasurementException, InterruptedException {
         progress.line("starting a plain broker");
         int port = Ports.free();
-        Optional<Path> sessions = persistence() == StackSettings.Persistence.FILE
-                ? Optional.of(directory.path().resolve("plain"))
-                : Optional.empty();
-        plain = keep(Processes.plainBroker(port, sessions));
+        plain = keep(Processes.plainBroker(port));
         return new MqttAddress(LOOPBACK, port);
     }
 

@@ -5,7 +5,7 @@ import java.util.BitSet;
 import org.HdrHistogram.Histogram;
 
 /**
- * Counts what one subscriber received in one round: distinct messages, duplicates, and those out of order for their
+ * Counts what one subscriber received in one round: duplicates, and messages out of order for their
  * entity. Knows a message by a bit, so that the accounting takes nothing from what is measured at 100,000 messages a
  * second. Thread-safe.
  */
@@ -14,7 +14,6 @@ final class SubscriberStats {
     private final BitSet seen = new BitSet();
     private final int[] latestOfEntity;
     private final Histogram micros;
-    private long distinct;
     private long duplicates;
     private long outOfOrder;
     private long latestNanos;
@@ -38,7 +37,6 @@ final class SubscriberStats {
             return false;
         }
         seen.set(sequence);
-        distinct++;
         if (sequence < latestOfEntity[entity]) {
             outOfOrder++;
         }
@@ -46,10 +44,6 @@ final class SubscriberStats {
         latestNanos = now;
         micros.recordValue(Math.max(0, latencyNanos / 1_000));
         return true;
-    }
-
-    synchronized long distinct() {
-        return distinct;
     }
 
     synchronized long duplicates() {

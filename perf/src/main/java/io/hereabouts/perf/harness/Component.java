@@ -29,13 +29,12 @@ enum Component {
         }
     },
 
-    /** HiveMQ CE without the bridge; arguments: its port, and a directory if it is to keep sessions. */
+    /** HiveMQ CE without the bridge; argument: its port. */
     PLAIN {
         @Override
         Running start(List<String> arguments) throws Exception {
             int port = Integer.parseInt(arguments.get(0));
-            Optional<Path> sessions = arguments.stream().skip(1).findFirst().map(Path::of);
-            return new Running(PlainBroker.launch(LOOPBACK, port, sessions), Map.of("mqtt", port));
+            return new Running(PlainBroker.launch(LOOPBACK, port), Map.of("mqtt", port));
         }
     },
 

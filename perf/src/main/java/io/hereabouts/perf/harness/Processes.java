@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -20,7 +19,7 @@ public final class Processes {
 
     private static final List<String> INHERITED_OPTIONS =
             List.of("--enable-native", "--sun-misc", "-Dlogback", "-XX:TieredStopAtLevel");
-    private static final List<String> MEASURED_OPTIONS = List.of("-Xmx1g");
+    private static final List<String> MEASURED_OPTIONS = List.of("-Xmx2g");
     private static final int SMALL_HEAP_MEGABYTES = 384;
 
     private Processes() {}
@@ -41,16 +40,9 @@ public final class Processes {
         return startIsolated(small(Component.PART).arguments(kind.name()).settings(settings));
     }
 
-    /**
-     * HiveMQ CE as an edge configures it, without the bridge, on this free port.
-     *
-     * @param sessions directory in which it keeps sessions; empty: in memory
-     */
-    public static ChildProcess plainBroker(int port, Optional<Path> sessions)
-            throws MeasurementException, InterruptedException {
-        return startIsolated(measured(Component.PLAIN)
-                .arguments(port)
-                .arguments(sessions.stream().toArray()));
+    /** HiveMQ CE as an edge configures it, in memory and without the bridge, on this free port. */
+    public static ChildProcess plainBroker(int port) throws MeasurementException, InterruptedException {
+        return startIsolated(measured(Component.PLAIN).arguments(port));
     }
 
     /** The embedded stack. */

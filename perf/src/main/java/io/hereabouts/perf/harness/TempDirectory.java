@@ -33,13 +33,20 @@ public final class TempDirectory implements AutoCloseable {
         return path;
     }
 
-    @Override
-    public void close() {
-        try (Stream<Path> files = Files.walk(path)) {
+    /** Deletes a directory with all that is in it. */
+    public static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
             for (Path file : deepestFirst) {
                 Files.deleteIfExists(file);
             }
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            delete(path);
         } catch (IOException e) {
             LOG.warn("{} stays: {}", path, e.toString());
         }

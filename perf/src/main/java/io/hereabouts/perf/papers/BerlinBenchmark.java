@@ -1,7 +1,6 @@
 package io.hereabouts.perf.papers;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Graph;
@@ -15,26 +14,16 @@ import io.hereabouts.perf.harness.Target;
 import io.hereabouts.perf.harness.TemporaryDatabase;
 import io.hereabouts.perf.route.FixedRateRun;
 import io.hereabouts.perf.route.KafkaOptions;
-import io.hereabouts.perf.world.CityCopies;
-import io.hereabouts.perf.world.ResolveCase;
-import io.hereabouts.perf.world.ResolveQuery;
-import io.hereabouts.perf.world.ResolveWorlds;
-import io.hereabouts.resolver.world.UnresolvableException;
-import io.hereabouts.resolver.world.WorldUnavailableException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.hereabouts.perf.world.BerlinOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,16 +44,6 @@ final class BerlinBenchmark extends Benchmark {
 
     private static final int MILLIS = 1_000;
     private static final int DRAWN = 50_000;
-    private static final double MIN_SHARE = 0.0005;
-    private static final double MAX_SHARE = 0.01;
-    private static final ResolveCase IN_AN_AREA = new ResolveCase(
-            "detectors and roads in an area",
-            true,
-            ResolveCase.Kind.AREA,
-            false,
-            "{\"references\": [REFERENCE], \"categories\": [\"detector\", \"road\"], \"where\": {\"relation\": \"intersects\"}}",
-            0,
-            "");
 
     @Mixin
     private PostgisOptions postgis;
@@ -72,55 +51,34 @@ final class BerlinBenchmark extends Benchmark {
     @Mixin
     private KafkaOptions kafkaOptions;
 
-    @Option(
-            names = "--data",
-            required = true,
-            defaultValue = "${sys:hereabouts.data}",
-            description = "directory with the data of Berlin; default: the system property hereabouts.data")
-    private Path data = Path.of("");
-
-    @Option(names = "--neighborhoods", description = "neighborhoods of one stage")
-    @Range(max = 100_000)
-    private int neighborhoodCount = 1_000;
-
-    @Option(names = "--publishers", description = "entities that publish")
-    @Range(max = 100_000)
-    private int publisherCount = 592;
-
-    @Option(names = "--rate", description = "publications per second")
-    @Range(max = 1_000_000)
-    private int rate = 50_000;
+    @Mixin
+    private BerlinOptions berlin;
 
     @Option(names = "--seconds", description = "duration of each mode")
     @Range(max = 3_600)
     private int duration = 30;
 
     @Override
-    protected Map<String, String> parameters() {
-        if (!Files.isDirectory(data)) {
-            throw new IllegalArgumentException("--data " + data + ": no such directory");
-        }
-        return Map.of("city", "Berlin");
-    }
-
-    @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         Random random = new Random(seed);
+        BerlinOptions.Workload workload = berlin.workload(seed, progress);
+        Map<NeighborhoodId, List<EntityId>> neighborhoods = new LinkedHashMap<>();
+        workload.neighborhoods()
+                .forEach(each -> neighborhoods.put(MappingCase.neighborhood(neighborhoods.size()), each.entities()));
+        List<EntityId> publishers = workload.publishers();
         try {
-            Map<NeighborhoodId, List<EntityId>> neighborhoods = resolve(random);
-            List<EntityId> publishers = publishers(neighborhoods, publisherCount, random);
             FixedRateRun work = new FixedRateRun(
                     seed,
                     neighborhoods,
                     IntStream.range(0, DRAWN)
                             .mapToObj(i -> publishers.get(random.nextInt(publishers.size())))
                             .toList(),
-                    rate,
+                    berlin.rate(),
                     duration);
             long equal = lookUp(work, publishers, result);
-            result.invariant("publishers with equal answers", publisherCount, equal);
+            result.invariant("publishers with equal answers", publishers.size(), equal);
             work.measure(kafkaOptions.running(), progress, result);
-        } catch (SQLException | WorldUnavailableException | UnresolvableException e) {
+        } catch (SQLException e) {
             Interrupts.check();
             throw new MeasurementException("berlin", e);
         }
@@ -153,44 +111,6 @@ final class BerlinBenchmark extends Benchmark {
         long[] handles = mapping.handles(publisher);
         Arrays.sort(handles);
         return handles;
-    }
-
-    /** Neighborhoods that are not empty, with their entities. */
-    private Map<NeighborhoodId, List<EntityId>> resolve(Random random)
-            throws MeasurementException, InterruptedException, SQLException, WorldUnavailableException,
-                    UnresolvableException {
-        progress.line("reading the city");
-        List<PhysicalEntity> city = CityCopies.of(seed, data).one();
-        Map<NeighborhoodId, List<EntityId>> neighborhoods = new LinkedHashMap<>();
-        try (ResolveWorlds worlds = ResolveWorlds.fill(postgis.server(), city, progress)) {
-            ResolveQuery.Source queries = new ResolveQuery.Source(seed, city);
-            progress.line("resolving");
-            while (neighborhoods.size() < neighborhoodCount) {
-                Interrupts.check();
-                double share = MIN_SHARE + (MAX_SHARE - MIN_SHARE) * random.nextDouble();
-                List<EntityId> of = worlds.memory().resolve(queries.next(IN_AN_AREA, share)).stream()
-                        .map(id -> EntityId.of(String.valueOf(id)))
-                        .toList();
-                if (!of.isEmpty()) {
-                    neighborhoods.put(MappingCase.neighborhood(neighborhoods.size()), of);
-                }
-            }
-        }
-        return neighborhoods;
-    }
-
-    /** So many of the entities that are in a neighborhood. */
-    private static List<EntityId> publishers(
-            Map<NeighborhoodId, List<EntityId>> neighborhoods, int count, Random random) throws MeasurementException {
-        Set<String> anywhere = new TreeSet<>();
-        neighborhoods.values().forEach(entities -> entities.forEach(id -> anywhere.add(id.value())));
-        if (anywhere.size() < count) {
-            throw new MeasurementException(
-                    "only " + anywhere.size() + " entities are in a neighborhood, fewer than " + count + " publishers");
-        }
-        List<String> shuffled = new ArrayList<>(anywhere);
-        Collections.shuffle(shuffled, random);
-        return shuffled.subList(0, count).stream().map(EntityId::of).toList();
     }
 
     /** Second by second. */

@@ -30,12 +30,16 @@ public record ResolveCase(
 
     /** The descriptor for this zone or area. */
     NeighborhoodDescriptor descriptor(String of) {
-        String json = reference == Kind.AREA ? "{\"wkt\": \"" + of + "\"}" : "\"" + of + "\"";
         try {
-            return PARSER.parse(
-                    "{\"stages\": [" + stages.replace("REFERENCE", json) + "], \"select\": [" + selected + "]}");
+            return PARSER.parse(json(of));
         } catch (InvalidDescriptorException e) {
             throw new IllegalStateException("a descriptor of the benchmark's own", e);
         }
+    }
+
+    /** The same as JSON. */
+    String json(String of) {
+        String json = reference == Kind.AREA ? "{\"wkt\": \"" + of + "\"}" : "\"" + of + "\"";
+        return "{\"stages\": [" + stages.replace("REFERENCE", json) + "], \"select\": [" + selected + "]}";
     }
 }

@@ -21,7 +21,7 @@ import java.util.List;
 /** One world in memory and the same in PostGIS, where SQL can be asked about it too. */
 public final class ResolveWorlds implements AutoCloseable {
 
-    private static final ResolutionLimits LIMITS = new ResolutionLimits(10_000_000, Duration.ofMinutes(10));
+    static final ResolutionLimits LIMITS = new ResolutionLimits(10_000_000, Duration.ofMinutes(10));
     private static final int CHANGE_SET = 50_000;
 
     private final WorldModel memory = new InMemoryWorld(LIMITS);

@@ -10,11 +10,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Three minutes of {@code perf chaos}: with this seed everything that can be killed is killed once, a router stalls for
- * longer than its session lasts, and the clients of an edge are cut off. {@code hereabouts.chaos.rate} says how many
- * publications there are a second.
- */
+/** Runs of {@code perf chaos}. {@code hereabouts.chaos.rate} says how many publications there are a second. */
 @Tag("chaos")
 class ChaosIT {
 
@@ -23,22 +19,42 @@ class ChaosIT {
     private static final List<Fault> FAULTS =
             List.of(Fault.EDGE, Fault.ROUTER, Fault.RESOLVER, Fault.KAFKA, Fault.STALL, Fault.CUT);
 
+    /**
+     * With this seed everything that can be killed is killed once, a router stalls for longer than its session lasts,
+     * and the clients of an edge are cut off.
+     */
     @Test
     void shouldAccountForEveryCopyWhateverDies() throws Exception {
         Result result = Benchmarks.run(
                 "chaos --minutes 3 --seed " + SEED + " --rate " + RATE,
                 "--faults=" + FAULTS.stream().map(Fault::toString).collect(Collectors.joining(",")));
 
+        assertNothingLost(result);
+        assertThat(result.figures())
+                .filteredOn(figure -> figure.of().endsWith("recovery time"))
+                .as("each fault happened")
+                .hasSameSizeAs(FAULTS);
+    }
+
+    @Test
+    void shouldKeepEverySessionOverAThousandMovesAndFiveKills() throws Exception {
+        Result result = Benchmarks.run("chaos --moves 1000 --seed " + SEED + " --rate " + RATE);
+
+        assertNothingLost(result);
+        assertThat(result.invariants()).contains(new Invariant("moves with Session Present 1", 1_000, 1_000));
+        assertThat(result.figures())
+                .filteredOn(figure -> figure.of().startsWith("move from a killed edge"))
+                .singleElement()
+                .satisfies(figure -> assertThat(figure.rounds()).hasSize(5 * 20));
+    }
+
+    private static void assertNothingLost(Result result) {
         assertThat(result.invariants())
                 .allSatisfy(invariant -> assertThat(invariant).matches(Invariant::holds));
         assertThat(result.invariants())
                 .filteredOn(invariant -> invariant.of().endsWith("delivered + dropped"))
                 .hasSize(3)
                 .allSatisfy(invariant -> assertThat(invariant.expected()).isPositive());
-        assertThat(result.figures())
-                .filteredOn(figure -> figure.of().endsWith("recovery time"))
-                .as("each fault happened")
-                .hasSameSizeAs(FAULTS);
         assertThat(result.figures())
                 .as("nobody was too slow")
                 .noneMatch(figure ->

@@ -8,6 +8,7 @@ import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Two clients that want everything, at QoS 0 and 2. */
@@ -63,14 +64,20 @@ class FaultWindowTest {
         publish(1, 2);
         publish(2, 2);
         window.accepted(1, false);
+        publish(3, 2);
+        window.unansweredAtKill(Set.of(3));
         window.accepted(2, true);
+        window.accepted(3, true);
         for (String id : List.of("a", "a", "b")) {
             received(1, 1, 2, id);
         }
         received(2, 1, 2, "c");
         received(2, 1, 2, "d");
+        received(3, 1, 2, "e");
+        received(3, 1, 2, "e");
+        received(3, 1, 2, "e");
 
-        assertThat(window.close(Map.of(), 0).get(2).duplicates()).isEqualTo(new QosTotals.DuplicateCounts(1, 1, 1));
+        assertThat(window.close(Map.of(), 0).get(2).duplicates()).isEqualTo(new QosTotals.DuplicateCounts(1, 2, 1, 1));
     }
 
     @Test
@@ -102,11 +109,12 @@ class FaultWindowTest {
         window.accepted(1, false);
         long now = System.nanoTime();
 
-        assertThat(window.inCutConnections(now - 1_000_000_000L, now, "client-0"::equals))
+        assertThat(window.missingQos0((client, published) -> client.equals("client-0") && published - now <= 0))
                 .isEqualTo(1);
-        assertThat(window.inCutConnections(now, now, client -> true)).isZero();
+        assertThat(window.missingQos0((client, published) -> published - now > 0))
+                .isZero();
         assertThat(window.close(Map.of(), 1).get(0)).satisfies(totals -> {
-            assertThat(totals.dropped()).containsExactly(Map.entry("connection_cut", 1L));
+            assertThat(totals.dropped()).containsExactly(Map.entry("in_flight", 1L));
             assertThat(totals.unexplained()).as("the copy for the other client").isEqualTo(1);
         });
     }

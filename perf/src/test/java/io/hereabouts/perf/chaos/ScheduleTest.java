@@ -56,6 +56,18 @@ class ScheduleTest {
                         new Step.Part(Step.Kind.ROUTER, 1));
     }
 
+    @Test
+    void shouldCountTheMovesOfAKilledEdgeAmongThoseAskedFor() {
+        List<Step> steps = Schedule.ofMoves(1, 1_000, 2, 20);
+
+        assertThat(steps.stream().mapToInt(Step::moves).sum()).isEqualTo(1_000 - 5 * 2 * 20);
+        assertThat(steps)
+                .filteredOn(step -> step.fault().killsEdge())
+                .allMatch(step -> step.moves() > 0)
+                .extracting(step -> step.fault() + " " + step.part())
+                .containsExactly("disk edge-0", "edge edge-0", "disk edge-1", "edge edge-1", "disk edge-0");
+    }
+
     private static List<Step> of(long seed, int seconds) {
         return Schedule.of(seed, ALL, 2, 2, seconds);
     }

@@ -2,6 +2,7 @@ package io.hereabouts.perf.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.perf.Benchmarks;
@@ -9,8 +10,10 @@ import io.hereabouts.perf.harness.Invariant;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
+import io.hereabouts.testkit.city.RealCity;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +44,20 @@ class BenchmarksIT {
         assertThat(result.invariants())
                 .contains(new Invariant("measured: copies delivered", 2 * 4 * 50 * 2, 2 * 4 * 50 * 2))
                 .contains(new Invariant("crowd: copies delivered", 2 * 30, 2 * 30));
+    }
+
+    @Test
+    void shouldDeliverWhatBerlinPublishesToEachSubscriberThatWantsIt() throws Exception {
+        Optional<Path> data = RealCity.data();
+        assumeThat(data).as("the data of Berlin").isPresent();
+
+        Result result = Benchmarks.run(
+                "e2e berlin --neighborhoods 40 --publishers 20 --subscribers 3 --rate 500 --seconds 2 --warm-up 0",
+                "--data=" + data.orElseThrow());
+
+        assertThat(result.invariants())
+                .allMatch(Invariant::holds)
+                .contains(new Invariant("stack: acknowledged", 1_000, 1_000));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.hereabouts.perf.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 class PayloadHeaderTest {
@@ -11,12 +12,14 @@ class PayloadHeaderTest {
         PayloadHeader header = new PayloadHeader(-7, 3, 42, Long.MAX_VALUE);
 
         assertThat(header.payload(200)).hasSize(200);
-        assertThat(PayloadHeader.of(header.payload(200))).contains(header);
-        assertThat(PayloadHeader.of(header.payload(PayloadHeader.BYTES))).contains(header);
+        assertThat(PayloadHeader.of(ByteBuffer.wrap(header.payload(200)))).contains(header);
+        assertThat(PayloadHeader.of(ByteBuffer.wrap(header.payload(PayloadHeader.BYTES))))
+                .contains(header);
     }
 
     @Test
     void shouldNotReadWhatIsTooShort() {
-        assertThat(PayloadHeader.of(new byte[PayloadHeader.BYTES - 1])).isEmpty();
+        assertThat(PayloadHeader.of(ByteBuffer.allocate(PayloadHeader.BYTES - 1)))
+                .isEmpty();
     }
 }

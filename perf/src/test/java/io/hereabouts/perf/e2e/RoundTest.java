@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class RoundTest {
 
-    private final Round round = new Round(3, 2, 1, 4);
+    private final Round round = new Round(3, 2, 1);
 
     private void receive(int subscriber, int sequence) {
         long now = System.nanoTime();
@@ -32,12 +32,13 @@ class RoundTest {
 
     @Test
     void shouldOpenTheWindowOnceForEachCopy() {
-        assertThat(round.window().tryAcquire(4)).isTrue();
+        round.published(2);
+        round.published(2);
         receive(0, 0);
         receive(0, 0);
         receive(1, 0);
 
-        assertThat(round.window().availablePermits()).isEqualTo(2);
+        assertThat(round.inFlight()).isEqualTo(2);
         assertThat(round.duplicates()).isEqualTo(1);
     }
 

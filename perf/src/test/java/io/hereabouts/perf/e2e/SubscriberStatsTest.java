@@ -17,7 +17,6 @@ class SubscriberStatsTest {
         assertThat(subscriberStats.received(0, 0, 0, MILLI)).isTrue();
         assertThat(subscriberStats.received(0, 0, 5, 9 * MILLI)).isFalse();
 
-        assertThat(subscriberStats.distinct()).isEqualTo(1);
         assertThat(subscriberStats.duplicates()).isEqualTo(1);
         assertThat(subscriberStats.outOfOrder()).isZero();
     }

@@ -3,7 +3,6 @@ package io.hereabouts.resolver.expiry;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
 import io.hereabouts.schemas.kafka.EdgeRegistry.Removal;
-import io.hereabouts.schemas.kafka.EdgeStateRecord;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.GenerationsTopic;
@@ -11,6 +10,9 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.OrphanedSessionCleanup;
 import io.hereabouts.schemas.kafka.RemovalPhase;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.kafka.StoredInterest;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -34,9 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes an expired edge, step by step. First it removes the edge's lease, publishes the wills of its clients, and
- * removes its interests and subscriptions. When all resolvers and routers have caught up with that, it deletes the
- * edge's Kafka topic.
+ * Removes an expired edge, step by step. First it removes the edge's lease, ends the sessions that no other edge has
+ * adopted, and removes its interests. When all resolvers and routers have caught up with that, and no session waits for
+ * records of the edge's Kafka topic, it deletes that topic.
  *
  * <p>Each step is recorded in {@code edges}, so that the next owner resumes from there, and a process that starts with
  * the edge's id waits where it must. Whether the edge has come back in time is decided by the records before the
@@ -59,6 +61,9 @@ final class EdgeRemoval implements AutoCloseable {
 
     /** By edge, the offsets that a consumer group has to reach before the edge's topic is deleted. */
     private final Map<EdgeId, Barrier> barriers = new HashMap<>();
+
+    /** By edge, when a session was last found to need its topic; of {@link System#nanoTime}. */
+    private final Map<EdgeId, Long> neededAt = new HashMap<>();
 
     /**
      * Waits for resolvers first: only then is the last record about the edge in {@code filters}, up to which routers
@@ -103,7 +108,7 @@ final class EdgeRemoval implements AutoCloseable {
             case WAITING -> {
                 if (hasReturned(edge, removal)) {
                     abort(edge);
-                } else if (consumersHaveCaughtUp(edge)) {
+                } else if (consumersHaveCaughtUp(edge) && !isTopicNeeded(edge)) {
                     enter(edge, RemovalPhase.DELETING, removal.host());
                     delete(edge);
                 }
@@ -123,11 +128,7 @@ final class EdgeRemoval implements AutoCloseable {
         }
         log.write(Keys.lease(edge), null);
         int found = deleteState(edge);
-        LOG.warn(
-                "Edge {} on host {} has expired; deleted its {} interests and subscriptions",
-                edge,
-                removal.host(),
-                found);
+        LOG.warn("Edge {} on host {} has expired; deleted its {} interests", edge, removal.host(), found);
         enter(edge, RemovalPhase.WAITING, removal.host());
         barriers.remove(edge);
     }
@@ -138,23 +139,43 @@ final class EdgeRemoval implements AutoCloseable {
      */
     private int deleteState(EdgeId edge) throws InterruptedException {
         cleanUpSessions(edge);
-        List<EdgeStateRecord> found = EdgeStateRecord.find(kafka, topics, edge);
-        for (EdgeStateRecord record : found) {
+        List<StoredInterest> found = StoredInterest.find(kafka, topics, edge);
+        for (StoredInterest record : found) {
             var unused = producer.send(new ProducerRecord<>(
-                    record.topic(), record.partition(), record.key().array(), null));
+                    topics.interests(), record.partition(), record.key().array(), null));
         }
         producer.flush();
-        if (!found.isEmpty() && !EdgeStateRecord.find(kafka, topics, edge).isEmpty()) {
-            throw new KafkaException("Failed to delete the interests and subscriptions of edge " + edge);
+        if (!found.isEmpty() && !StoredInterest.find(kafka, topics, edge).isEmpty()) {
+            throw new KafkaException("Failed to delete the interests of edge " + edge);
         }
         return found.size();
+    }
+
+    private SessionRegistry sessions() {
+        return SessionRegistry.read(kafka, topics, client -> true);
+    }
+
+    /**
+     * Whether sessions that other edges have adopted still wait for records of the edge's Kafka topic. That can last
+     * for days and takes a read of all sessions, so a yes holds for a tenth of {@code edge.expiry}.
+     */
+    private boolean isTopicNeeded(EdgeId edge) {
+        Long checkedAt = neededAt.get(edge);
+        if (checkedAt != null && System.nanoTime() - checkedAt < expiry.toNanos() / 10) {
+            return true;
+        }
+        boolean needed = sessions().lowestNeeded(topics.deliveries(edge)).isPresent();
+        if (needed) {
+            neededAt.put(edge, System.nanoTime());
+        }
+        return needed;
     }
 
     private void cleanUpSessions(EdgeId edge) throws InterruptedException {
         try {
             Generations now = GenerationsTopic.read(kafka, topics, READ_TIMEOUT);
-            int wills = new OrphanedSessionCleanup(kafka, topics.at(now.published()), producer, InstantSource.system())
-                    .cleanUp(edge);
+            int wills = new OrphanedSessionCleanup(topics.at(now.published()), producer, InstantSource.system())
+                    .cleanUp(edge, sessions());
             meters.counter("hereabouts.resolver.wills").increment(wills);
         } catch (TimeoutException e) {
             throw new KafkaException(e.getMessage(), e);
@@ -182,6 +203,9 @@ final class EdgeRemoval implements AutoCloseable {
                 throw new KafkaException("Failed to delete Kafka topic " + topic + ": " + e.getCause(), e);
             }
         }
+        var unused = producer.send(new ProducerRecord<>(
+                topics.sessions(), 0, SessionKey.checkpoint(edge.value()).bytes(), null));
+        producer.flush();
         log.write(Keys.lease(edge), null);
         end(edge);
         count(meters, "removed");
@@ -194,22 +218,13 @@ final class EdgeRemoval implements AutoCloseable {
                 lost);
     }
 
-    /** The lag of the edge's consumer group, by its committed offsets. */
+    /** The records after the edge's checkpoint. Other edges may have delivered some to sessions that they took over. */
     private long undelivered(EdgeId edge, String topic) throws InterruptedException {
         try {
-            Map<TopicPartition, OffsetAndMetadata> committed = admin.listConsumerGroupOffsets(
-                            topics.deliveriesGroup(edge))
-                    .partitionsToOffsetAndMetadata()
-                    .get();
-            return endOffsets(topic).entrySet().stream()
-                    .filter(end -> committed.get(end.getKey()) != null)
-                    .mapToLong(end -> Math.max(
-                            0,
-                            end.getValue()
-                                    - Objects.requireNonNull(committed.get(end.getKey()))
-                                            .offset()))
-                    .sum();
-        } catch (ExecutionException | KafkaException e) {
+            SessionRegistry.Checkpoint last = sessions().checkpoints().get(edge.value());
+            long end = endOffsets(topic).getOrDefault(new TopicPartition(topic, 0), 0L);
+            return last == null ? 0 : Math.max(0, end - last.value().getRead());
+        } catch (KafkaException e) {
             LOG.warn("Failed to count the unconsumed records of edge {}: {}", edge, e.toString());
             return 0;
         }
@@ -229,6 +244,7 @@ final class EdgeRemoval implements AutoCloseable {
     }
 
     private void end(EdgeId edge) throws InterruptedException {
+        neededAt.remove(edge);
         barriers.remove(edge);
         log.readTo(log.write(Keys.edgeRemoval(edge), null), event -> {});
     }

@@ -8,14 +8,19 @@ import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.avro.Will;
 import io.hereabouts.schemas.kafka.EdgeRegistry.Removal;
-import io.hereabouts.schemas.kafka.EdgeStateRecord;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RemovalPhase;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.kafka.StoredInterest;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
@@ -25,11 +30,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -91,7 +94,7 @@ class EdgeRemovalIT {
     void leave() throws Exception {
         createTopic();
         send(TOPICS.interests(), "n|air/#|" + edge);
-        send(TOPICS.subscriptions(), edge + "\0client\0air/#\0n");
+        store("of-" + edge, edge.value(), Map.of());
     }
 
     @AfterEach
@@ -121,48 +124,58 @@ class EdgeRemovalIT {
     }
 
     @Test
-    void shouldPublishTheWillsOfItsClientsAndWithdrawItsClaims() throws Exception {
-        byte[] will = Framing.encode(new Will("x", 3600L, ByteBuffer.wrap(Framing.encode(PUBLICATION))));
-        put(TOPICS.wills(), edge + "\0c\0run\0" + 1, will);
-        put(TOPICS.wills(), edge + "x\0c\0run\0" + 1, will);
-        put(TOPICS.wills(), edge + "\0unreadable\0run\0" + 2, new byte[] {1});
+    void shouldEndTheSessionsThatItStillOwnsAndPublishTheirWills() throws Exception {
         Publication retained = Publication.newBuilder(PUBLICATION)
                 .setRetain(true)
                 .setPayload(ByteBuffer.wrap(new byte[] {1}))
                 .build();
-        byte[] plain = Framing.encode(new Will("", 0L, ByteBuffer.wrap(Framing.encode(retained))));
-        put(TOPICS.wills(), edge + "\0plain\0run\0" + 3, plain);
-        put(TOPICS.sessions(), "of-" + edge, Framing.encode(new SessionClaim(edge.value(), "run", 1L, null, false)));
-        put(TOPICS.sessions(), "moved-" + edge, Framing.encode(new SessionClaim(edge.value(), "run", 1L, null, false)));
-        put(TOPICS.sessions(), "moved-" + edge, Framing.encode(new SessionClaim("other", "run", 1L, null, false)));
+        String bridged = Keys.withoutEntity("t");
+        storeWill("car", "x", PUBLICATION);
+        put(new SessionKey("car", edge.value(), SessionKey.WILL_PREFIX + "unreadable"), new byte[] {1});
+        storeWill("plain", bridged, retained);
+        storeWill("moved", "y", PUBLICATION);
+        store("moved", "other", Map.of());
         heartbeat(EXPIRY);
         long before = end(TOPICS.publications());
 
         removal.begin(edge);
 
-        for (String topic : List.of(TOPICS.messages(), TOPICS.retainedMessages())) {
-            assertThat(records(topic, Partitions.partitionOf("t".getBytes(StandardCharsets.UTF_8), 12), 0))
-                    .as("about no entity: for the clients of other edges, those that come later too")
-                    .filteredOn(record -> !Keys.isProbe(record.key()))
-                    .singleElement()
-                    .satisfies(record -> assertThat(Framing.decode(record.value(), Publication.class)
-                                    .getPayload())
-                            .isEqualTo(retained.getPayload()));
-        }
         List<ConsumerRecord<byte[], byte[]>> published = records(TOPICS.publications(), before);
-        assertThat(published).hasSize(1);
-        assertThat(published.get(0).key()).isEqualTo("x".getBytes(StandardCharsets.UTF_8));
+        assertThat(published)
+                .extracting(record -> new String(record.key(), StandardCharsets.UTF_8))
+                .containsExactlyInAnyOrder("x", bridged);
         Publication publication = Framing.decode(published.get(0).value(), Publication.class);
         assertThat(publication.getPublicationId()).isEqualTo(PUBLICATION.getPublicationId());
         assertThat(publication.getEventTime()).as("expires from now on").isGreaterThan(PUBLICATION.getEventTime());
-        assertThat(live(TOPICS.wills()))
-                .contains(edge + "x\0c\0run\0" + 1)
-                .noneMatch(key -> key.startsWith(edge + "\0"));
-        assertThat(live(TOPICS.sessions())).contains("moved-" + edge).doesNotContain("of-" + edge);
+        assertThat(records(TOPICS.retained(), Partitions.partitionOf(new RetainedKey("t", bridged).bytes(), 12), 0))
+                .filteredOn(record -> !Keys.isProbe(record.key()))
+                .singleElement()
+                .satisfies(record -> assertThat(Framing.decode(record.value(), Publication.class)
+                                .getPayload())
+                        .isEqualTo(retained.getPayload()));
+        assertThat(sessions().clients()).contains("moved").doesNotContain("car", "plain", "of-" + edge);
         assertThat(meters.counter("hereabouts.resolver.wills").count()).isEqualTo(2);
 
         removal.resume(edge);
-        assertThat(end(TOPICS.publications())).isEqualTo(before + 1);
+        assertThat(end(TOPICS.publications())).isEqualTo(before + 2);
+    }
+
+    @Test
+    void shouldKeepItsKafkaTopicWhileAnAdoptedSessionNeedsIt() throws Exception {
+        store("adopted", "other", Map.of(TOPICS.deliveries(edge), 0L));
+        heartbeat(EXPIRY);
+        removal.begin(edge);
+
+        removal.resume(edge);
+        assertThat(phase()).isEqualTo(RemovalPhase.WAITING);
+        assertThat(hasTopic()).isTrue();
+
+        store("adopted", "other", Map.of());
+        // the first one remembers its answer for minutes
+        try (EdgeRemoval next = new EdgeRemoval(CONNECTION, TOPICS, config.group(), EXPIRY, log, meters)) {
+            next.resume(edge);
+        }
+        assertRemoved();
     }
 
     @Test
@@ -288,8 +301,38 @@ class EdgeRemovalIT {
         return now.phase();
     }
 
-    private List<EdgeStateRecord> leftovers() {
-        return EdgeStateRecord.find(CONNECTION, TOPICS, edge);
+    /** The edge's interests, and the sessions that it owns. */
+    private List<Object> leftovers() {
+        List<Object> left = new ArrayList<>(StoredInterest.find(CONNECTION, TOPICS, edge));
+        SessionRegistry sessions = sessions();
+        sessions.clients().stream()
+                .flatMap(client -> sessions.owner(client).stream())
+                .filter(owner -> owner.edge().equals(edge.value()))
+                .forEach(left::add);
+        return left;
+    }
+
+    private static SessionRegistry sessions() {
+        return SessionRegistry.read(CONNECTION, TOPICS, client -> true);
+    }
+
+    /** Writes a claim, whose id is that of its edge, and a cursor. */
+    private void store(String client, String owner, Map<String, Long> needs) throws Exception {
+        ByteBuffer none = ByteBuffer.allocate(0);
+        StoredQueue queue = new StoredQueue(owner, 0L, List.of(), true, List.of(), none, 0L, 0, none, needs);
+        put(
+                new SessionKey(client, owner, SessionKey.CLAIM),
+                Framing.encode(new SessionClaim(owner, null, false, null)));
+        put(
+                new SessionKey(client, owner, SessionKey.CURSOR),
+                Framing.encode(new SessionCursor(60L, null, "", false, List.of(), queue)));
+    }
+
+    private void storeWill(String client, String key, Publication publication) throws Exception {
+        store(client, edge.value(), Map.of());
+        put(
+                new SessionKey(client, edge.value(), SessionKey.WILL_PREFIX + 1),
+                Framing.encode(new Will(key, 3600L, ByteBuffer.wrap(Framing.encode(publication)))));
     }
 
     private boolean hasTopic() throws Exception {
@@ -324,8 +367,8 @@ class EdgeRemovalIT {
         admin.alterConsumerGroupOffsets(group, offsets).all().get();
     }
 
-    private void put(String topic, String key, byte[] value) throws Exception {
-        producer.send(new ProducerRecord<>(topic, 0, key.getBytes(StandardCharsets.UTF_8), value))
+    private void put(SessionKey key, byte[] value) throws Exception {
+        producer.send(new ProducerRecord<>(TOPICS.sessions(), 0, key.bytes(), value))
                 .get();
     }
 
@@ -334,19 +377,6 @@ class EdgeRemovalIT {
                 .mapToLong(record -> record.offset() + 1)
                 .max()
                 .orElse(0);
-    }
-
-    private Set<String> live(String topic) {
-        Set<String> live = new HashSet<>();
-        for (ConsumerRecord<byte[], byte[]> record : records(topic, 0)) {
-            String key = new String(record.key(), StandardCharsets.UTF_8);
-            if (record.value() == null) {
-                live.remove(key);
-            } else {
-                live.add(key);
-            }
-        }
-        return live;
     }
 
     private static List<ConsumerRecord<byte[], byte[]>> records(String topic, long from) {

@@ -3,6 +3,7 @@ package io.hereabouts.schemas.kafka;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -22,6 +23,7 @@ public final class Keys {
 
     private static final byte[] PROBE = utf8("!probe");
     private static final byte[] OWNER = utf8("O");
+    private static final char NO_ENTITY = 1;
     private static final char REPLACEMENT = '\uFFFD';
 
     private Keys() {}
@@ -90,24 +92,22 @@ public final class Keys {
         return parse(text(key, 0));
     }
 
-    /** Key in {@code subscriptions}; the parts are separated by U+0000, which MQTT allows in none of them. */
-    public static byte[] subscription(EdgeId edge, String client, String topicFilter, String neighborhoodId) {
-        return utf8(String.join("\0", edge.value(), client, topicFilter, neighborhoodId));
-    }
-
     /**
-     * Key in {@code wills}: each connection has a record of its own, so that none replaces another's.
-     *
-     * @param run of the edge
-     * @param connection number of the connection in that run
+     * Key in {@code publications} of the messages without entity on a topic name: U+0001, which no entity id has, and a
+     * hash of the topic name.
      */
-    public static byte[] will(EdgeId edge, String client, String run, long connection) {
-        return utf8(String.join("\0", edge.value(), client, run, String.valueOf(connection)));
+    public static String withoutEntity(String topicName) {
+        return NO_ENTITY + Long.toHexString(Rendezvous.hash(topicName));
     }
 
-    /** Key in {@code sessions}. */
-    public static byte[] session(String client) {
-        return utf8(client);
+    /** Whether a key in {@code publications}, which is not empty, stands for an entity. */
+    public static boolean isEntity(String key) {
+        return key.charAt(0) != NO_ENTITY;
+    }
+
+    /** As {@link #isEntity(String)}. */
+    public static boolean isEntity(byte[] key) {
+        return key[0] != NO_ENTITY;
     }
 
     /** Key of an edge's lease in {@code edges}. */

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
  * text, the two parts divided by U+0000, which neither of them may have. Immutable.
  *
  * @param topic MQTT topic name
+ * @param entity its id, or {@link Keys#withoutEntity}
  */
 public record RetainedKey(String topic, String entity) {
 
@@ -37,8 +38,13 @@ public record RetainedKey(String topic, String entity) {
             throw new UndecodableException("key is not topic name, U+0000, entity");
         }
         try {
+            String topic = text.substring(0, bar);
+            String entity = text.substring(bar + 1);
             return new RetainedKey(
-                    text.substring(0, bar), EntityId.of(text.substring(bar + 1)).value());
+                    topic,
+                    entity.equals(Keys.withoutEntity(topic))
+                            ? entity
+                            : EntityId.of(entity).value());
         } catch (IllegalArgumentException e) {
             throw new UndecodableException("key: " + e.getMessage());
         }

@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.TopicConfig;
  * @param generation of {@code publications} and {@code filters}
  * @param entityPartitions of {@code entities}; at least 1
  * @param replicationFactor at least 1
- * @param retention how long publications and deliveries are kept
+ * @param retention how long publications are kept; see {@link #deliveryRetention}
  */
 public record TopicCatalogue(
         String prefix, Generation generation, int entityPartitions, short replicationFactor, Duration retention) {
@@ -27,15 +27,18 @@ public record TopicCatalogue(
     /** The most bytes that a delivery may have; the rest of a batch is for what Kafka puts around it. */
     public static final int MAX_DELIVERY_BYTES = MAX_DELIVERY_BATCH_BYTES - 4_096;
 
+    /** The most bytes that a value in {@code sessions} may have. */
+    public static final int MAX_SESSION_RECORD_BYTES = 8 << 20;
+
+    /** Offline sessions wait in the deliveries. Their edge deletes what no session needs much sooner. */
+    private static final int DELIVERY_RETENTION_FACTOR = 7;
+
     private static final int INTEREST_PARTITIONS = 12;
-    private static final int MESSAGE_PARTITIONS = 12;
+
     private static final int RETAINED_PARTITIONS = 12;
 
     /** Fits a publication and a key with a topic name of up to 65,535 bytes. */
     private static final String MAX_RETAINED_BYTES = String.valueOf(2_097_152 + 131_072);
-
-    /** Fits a publication and a key with a client id. */
-    private static final int MAX_WILL_BYTES = 2_228_224;
 
     public TopicCatalogue {
         if (entityPartitions < 1) {
@@ -97,31 +100,7 @@ public record TopicCatalogue(
         return partitions;
     }
 
-    public String subscriptions() {
-        return prefix + "subscriptions";
-    }
-
-    /** The wills of connected clients, to be published when their connections are lost. */
-    public String wills() {
-        return prefix + "wills";
-    }
-
-    /** Messages without entity that are bridged between edges. */
-    public String messages() {
-        return prefix + "messages";
-    }
-
-    /** The last retained message without entity for each topic name. */
-    public String retainedMessages() {
-        return prefix + "retained-messages";
-    }
-
-    /** The consumer group under which an edge checkpoints bridged messages. */
-    public String messagesGroup(EdgeId edge) {
-        return messages() + "." + edge.value();
-    }
-
-    /** Which edge has the session of a client. */
+    /** The sessions of all edges; see {@link SessionRegistry}. */
     public String sessions() {
         return prefix + "sessions";
     }
@@ -153,11 +132,6 @@ public record TopicCatalogue(
         return prefix + "deliveries." + edge.value();
     }
 
-    /** The consumer group under which an edge checkpoints its deliveries. */
-    public String deliveriesGroup(EdgeId edge) {
-        return deliveries(edge);
-    }
-
     /** What the names of the routers' consumer groups begin with. */
     public String routerGroups() {
         return prefix + "router";
@@ -177,24 +151,23 @@ public record TopicCatalogue(
                         entities(),
                         entityPartitions,
                         compact(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "16842752"))),
-                new TopicSpec(subscriptions(), 1, compact(Map.of())),
                 new TopicSpec(
-                        wills(),
+                        sessions(),
                         1,
-                        compact(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, String.valueOf(MAX_WILL_BYTES)))),
-                new TopicSpec(sessions(), 1, compact(Map.of())),
+                        compact(Map.of(
+                                TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+                                String.valueOf(MAX_SESSION_RECORD_BYTES + 1_048_576),
+                                // only closed segments are compacted, and each edge reads this topic when it starts
+                                TopicConfig.SEGMENT_BYTES_CONFIG,
+                                "67108864",
+                                TopicConfig.SEGMENT_MS_CONFIG,
+                                "3600000",
+                                TopicConfig.DELETE_RETENTION_MS_CONFIG,
+                                "3600000"))),
                 new TopicSpec(
                         retained(),
                         RETAINED_PARTITIONS,
                         compact(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, MAX_RETAINED_BYTES))),
-                new TopicSpec(
-                        messages(),
-                        MESSAGE_PARTITIONS,
-                        delete(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "2097152"))),
-                new TopicSpec(
-                        retainedMessages(),
-                        MESSAGE_PARTITIONS,
-                        compact(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "2097152"))),
                 new TopicSpec(edges(), 1, compact(Map.of())),
                 generationsTopic(),
                 new TopicSpec(
@@ -243,19 +216,31 @@ public record TopicCatalogue(
                 : wrong;
     }
 
+    /** How long a delivery can wait for an offline session. */
+    public Duration deliveryRetention() {
+        return retention.multipliedBy(DELIVERY_RETENTION_FACTOR);
+    }
+
     /** The topic that an edge creates for itself. */
     public TopicSpec deliveriesOf(EdgeId edge) {
         return new TopicSpec(
                 deliveries(edge),
                 1,
-                delete(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, String.valueOf(MAX_DELIVERY_BATCH_BYTES))));
+                delete(Map.of(
+                        TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+                        String.valueOf(MAX_DELIVERY_BATCH_BYTES),
+                        TopicConfig.RETENTION_MS_CONFIG,
+                        String.valueOf(deliveryRetention().toMillis()),
+                        // Kafka deletes whole segments
+                        TopicConfig.SEGMENT_BYTES_CONFIG,
+                        "134217728")));
     }
 
     private Map<String, String> delete(Map<String, String> more) {
         Map<String, String> settings = new TreeMap<>(more);
         settings.put(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE);
         settings.put(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, "LogAppendTime");
-        settings.put(TopicConfig.RETENTION_MS_CONFIG, String.valueOf(retention.toMillis()));
+        settings.putIfAbsent(TopicConfig.RETENTION_MS_CONFIG, String.valueOf(retention.toMillis()));
         return settings;
     }
 
@@ -264,7 +249,7 @@ public record TopicCatalogue(
         settings.put(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT);
         settings.put(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, "LogAppendTime");
         settings.put(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, "600000");
-        settings.put(TopicConfig.DELETE_RETENTION_MS_CONFIG, "86400000");
+        settings.putIfAbsent(TopicConfig.DELETE_RETENTION_MS_CONFIG, "86400000");
         return settings;
     }
 

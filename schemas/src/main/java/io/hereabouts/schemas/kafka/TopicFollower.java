@@ -3,17 +3,12 @@ package io.hereabouts.schemas.kafka;
 import io.hereabouts.schemas.ops.HealthCheck;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
@@ -60,12 +55,11 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
     private final Task task;
     private final Duration outageAfter;
     private final Thread thread;
-    private final Queue<Barrier> barriers = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable String outage;
     private volatile @Nullable Throwable death;
     private volatile boolean closing;
-    private volatile boolean stopped;
+    private boolean stopped;
 
     /** A follower that repeats the task once it is started. */
     public TopicFollower(TopicReader reader, Task task) {
@@ -88,19 +82,6 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
     /** Starts the thread and returns at once. To load a topic first, call {@link TopicReader#readToEnd} before. */
     public void start() {
         thread.start();
-    }
-
-    /**
-     * Completes, on the follower's thread, once all records that Kafka had before this call have been handled. Waits
-     * through outages; is cancelled when the follower stops.
-     */
-    public CompletableFuture<Void> readToEnd() {
-        Barrier barrier = new Barrier();
-        barriers.add(barrier);
-        if (stopped) {
-            barrier.reached.cancel(false);
-        }
-        return barrier.reached;
     }
 
     /** Aborts the task's current or next blocking call to Kafka; the task is then run again. */
@@ -142,7 +123,6 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
         try {
             task.poll();
             trackOutage();
-            barriers.removeIf(Barrier::completeIfReached);
         } catch (WakeupException e) {
             LOG.trace("{} was woken up", thread.getName());
         } catch (InterruptException e) {
@@ -185,11 +165,8 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
         outage = message;
     }
 
-    private void markStopped() {
-        synchronized (this) {
-            stopped = true;
-        }
-        barriers.forEach(barrier -> barrier.reached.cancel(false));
+    private synchronized void markStopped() {
+        stopped = true;
     }
 
     private synchronized void interruptUnlessStopped() {
@@ -227,22 +204,6 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** A call of {@link #readToEnd}. The follower's thread asks for the end offsets. */
-    private final class Barrier {
-        final CompletableFuture<Void> reached = new CompletableFuture<>();
-        private @Nullable Map<TopicPartition, Long> ends;
-
-        boolean completeIfReached() {
-            if (ends == null) {
-                ends = reader.endOffsets();
-            }
-            if (reader.hasReached(ends)) {
-                reached.complete(null);
-            }
-            return reached.isDone();
         }
     }
 }

@@ -10,7 +10,7 @@ public enum DropReason {
     REFUSED,
     /** Kafka deleted records before they were read. */
     RETENTION,
-    /** A message on a topic of {@code bridge.topics} did not get from one edge to another. */
+    /** A message on a topic of {@code bridge.topics} reached only the clients of its own edge. */
     NOT_BRIDGED,
     /** The client's queue at the edge is full. */
     CLIENT_QUEUE_FULL,
@@ -20,10 +20,11 @@ public enum DropReason {
     OFFLINE,
     /** The session ended first. */
     SESSION_ENDED,
+    /** It had no entity and waited in the broker of an edge that its session has left. */
+    SESSION_MOVED,
     /** The Message Expiry Interval has passed. */
     EXPIRED,
-    /** The broker had no subscription to deliver it by. */
-    NOT_SUBSCRIBED,
+
     /** The packet exceeds the client's Maximum Packet Size. */
     PACKET_TOO_LARGE,
     /** Another extension of the broker prevented the delivery. */

@@ -62,6 +62,13 @@ public final class Framing {
         return type.cast(record);
     }
 
+    /** As {@link #decode(byte[], Class)}, for the remaining bytes of a buffer, which stays as it is. */
+    public static <T extends SpecificRecord> T decode(ByteBuffer framed, Class<T> type) throws UndecodableException {
+        byte[] bytes = new byte[framed.remaining()];
+        framed.duplicate().get(bytes);
+        return decode(bytes, type);
+    }
+
     /**
      * The schema id of framed bytes, without decoding them.
      *

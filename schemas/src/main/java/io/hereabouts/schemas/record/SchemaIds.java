@@ -2,6 +2,7 @@ package io.hereabouts.schemas.record;
 
 import io.hereabouts.schemas.avro.Applied;
 import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.avro.Entity;
@@ -11,10 +12,12 @@ import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.PartitionExpansionState;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.QueuePage;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.Slice;
-import io.hereabouts.schemas.avro.Subscription;
+import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.avro.Will;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,13 +44,16 @@ public final class SchemaIds {
     public static final int RESOLVED = 7;
     public static final int APPLIED = 8;
     public static final int ENTITY = 9;
-    public static final int SUBSCRIPTION = 10;
+    public static final int STORED_SUBSCRIPTION = 10;
     public static final int EDGE_LEASE = 11;
     public static final int NEIGHBORHOOD_STATUS = 12;
     public static final int PARTITION_EXPANSION_STATE = 13;
     public static final int EDGE_REMOVAL = 14;
     public static final int WILL = 15;
     public static final int SESSION_CLAIM = 16;
+    public static final int SESSION_CURSOR = 17;
+    public static final int QUEUE_PAGE = 18;
+    public static final int EDGE_CHECKPOINT = 19;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -59,13 +65,16 @@ public final class SchemaIds {
             Map.entry(RESOLVED, Resolved.getClassSchema()),
             Map.entry(APPLIED, Applied.getClassSchema()),
             Map.entry(ENTITY, Entity.getClassSchema()),
-            Map.entry(SUBSCRIPTION, Subscription.getClassSchema()),
+            Map.entry(STORED_SUBSCRIPTION, StoredSubscription.getClassSchema()),
             Map.entry(NEIGHBORHOOD_STATUS, NeighborhoodStatus.getClassSchema()),
             Map.entry(EDGE_LEASE, EdgeLease.getClassSchema()),
             Map.entry(PARTITION_EXPANSION_STATE, PartitionExpansionState.getClassSchema()),
             Map.entry(EDGE_REMOVAL, EdgeRemoval.getClassSchema()),
             Map.entry(WILL, Will.getClassSchema()),
-            Map.entry(SESSION_CLAIM, SessionClaim.getClassSchema()));
+            Map.entry(SESSION_CLAIM, SessionClaim.getClassSchema()),
+            Map.entry(SESSION_CURSOR, SessionCursor.getClassSchema()),
+            Map.entry(QUEUE_PAGE, QueuePage.getClassSchema()),
+            Map.entry(EDGE_CHECKPOINT, EdgeCheckpoint.getClassSchema()));
 
     /** By old id, the schemas that earlier releases wrote and this one does not. */
     private static final Map<Integer, Schema> RETIRED = read(Map.of());

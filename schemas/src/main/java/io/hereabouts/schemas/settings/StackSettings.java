@@ -77,7 +77,7 @@ public interface StackSettings {
         @WithDefault("1")
         short replication();
 
-        /** How long publications and deliveries are kept. */
+        /** How long publications are kept; deliveries wait seven times as long for an offline session. */
         @WithDefault("1d")
         Duration retention();
     }
@@ -107,7 +107,7 @@ public interface StackSettings {
         @WithDefault("0")
         int maxConnections();
 
-        /** Where sessions are kept. */
+        /** Where the broker keeps messages without entity; sessions are in Kafka in any case. */
         @WithDefault("file")
         Persistence persistence();
 
@@ -119,7 +119,7 @@ public interface StackSettings {
         boolean allowAnonymous();
     }
 
-    /** Whether a session outlives the process of its edge. */
+    /** Whether messages without entity that are queued or retained outlive the process of their edge. */
     enum Persistence {
         FILE,
         MEMORY
@@ -206,20 +206,17 @@ public interface StackSettings {
         @WithDefault("1h")
         Duration expiry();
 
-        /** Deliveries of QoS 1 and 2 that may be queued for a persistent session. */
+        /** Deliveries of QoS 1 and 2 that may be queued for a session. */
         @WithDefault("100000")
         int queueMessages();
 
-        /** Bytes of deliveries that may be queued for a client, of QoS 0 and of the others. */
+        /** Bytes of deliveries of QoS 0 that may wait for a client. */
         @WithDefault("67108864")
         long queueBytes();
 
-        /**
-         * With persistent sessions: bytes of deliveries of QoS 1 and 2, of all clients together, that may be buffered
-         * for the broker. Beyond that the edge applies backpressure: it stops consuming.
-         */
+        /** Memory for the payloads that wait for all clients together, in bytes; their queues have as much again. */
         @WithDefault("268435456")
-        long backpressureBytes();
+        long bufferBytes();
 
         /** What is dropped when a client's queue is full. */
         @WithDefault("discard-new")

@@ -3,6 +3,7 @@ package io.hereabouts.schemas.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -157,18 +158,22 @@ class KeysTest {
     }
 
     @Test
-    void shouldKeepThePartsOfASubscriptionApart() {
-        EdgeId edge = EdgeId.of("e");
-        assertThat(Keys.subscription(edge, "c", "a/b", "n")).isEqualTo("e\0c\0a/b\0n".getBytes(StandardCharsets.UTF_8));
-        assertThat(Keys.subscription(edge, "c", "a", "b|c")).isNotEqualTo(Keys.subscription(edge, "c", "a|b", "c"));
+    void shouldKeepThePartsOfASessionKeyApart() throws Exception {
+        SessionKey key = new SessionKey("c|ü", "claim", SessionKey.SUBSCRIPTION_PREFIX + "a/b\0n");
+        assertThat(SessionKey.parse(key.bytes())).isEqualTo(key).returns(false, SessionKey::isCheckpoint);
+        assertThat(SessionKey.parse(SessionKey.checkpoint("e").bytes()).isCheckpoint())
+                .isTrue();
+        assertThatThrownBy(() -> SessionKey.parse(Keys.probe())).isInstanceOf(UndecodableException.class);
     }
 
-    /** A will never replaces that of another connection. */
     @Test
-    void shouldGiveEachConnectionAWillOfItsOwn() {
-        EdgeId edge = EdgeId.of("e");
-        assertThat(Keys.will(edge, "c", "run", 7)).isEqualTo(("e\0c\0run\0" + 7).getBytes(StandardCharsets.UTF_8));
-        assertThat(Keys.will(edge, "c", "run", 8)).isNotEqualTo(Keys.will(edge, "c", "run", 7));
+    void shouldKeyMessagesWithoutEntityByTopicNameAndUnlikeAnyEntity() {
+        String key = Keys.withoutEntity("a/b");
+        assertThat(key).isEqualTo(Keys.withoutEntity("a/b")).isNotEqualTo(Keys.withoutEntity("a/c"));
+        assertThat(Keys.isEntity(key)).isFalse();
+        assertThat(Keys.isEntity(key.getBytes(StandardCharsets.UTF_8))).isFalse();
+        assertThat(Keys.isEntity("car")).isTrue();
+        assertThatThrownBy(() -> EntityId.of(key)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private interface Parse {

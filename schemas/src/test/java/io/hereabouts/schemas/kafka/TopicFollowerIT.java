@@ -61,28 +61,13 @@ class TopicFollowerIT {
     }
 
     @Test
-    void shouldHaveHandledEarlierRecordsWhenReadToEndCompletes() throws Exception {
-        write("a", "b", "c");
-        Map<String, Object> oneByOne = kafka.consumer("test");
-        oneByOne.put("max.poll.records", 1);
-
-        try (TopicFollower follower =
-                TopicFollower.of(TopicReader.open(oneByOne).assign(topic), this::see)) {
-            CompletableFuture<List<String>> atEnd = follower.readToEnd().thenApply(done -> List.copyOf(seen));
-            follower.start();
-
-            assertThat(atEnd).succeedsWithin(TIMEOUT).isEqualTo(List.of("a", "b", "c"));
-        }
-    }
-
-    @Test
     void shouldSkipWhatCameBeforeSeekToEnd() throws Exception {
         write("before");
         try (TopicFollower follower = TopicFollower.of(reader().seekToEnd(), this::see)) {
             write("after");
             follower.start();
 
-            assertThat(follower.readToEnd()).succeedsWithin(TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> !seen.isEmpty());
             assertThat(seen).containsExactly("after");
         }
     }
@@ -94,7 +79,7 @@ class TopicFollowerIT {
             write("bug");
             await().atMost(TIMEOUT).until(() -> !errors.isEmpty());
             write("a");
-            assertThat(follower.readToEnd()).succeedsWithin(TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> !seen.isEmpty());
             assertThat(seen).containsExactly("a");
             assertThat(follower.dead()).isEmpty();
 
@@ -102,7 +87,6 @@ class TopicFollowerIT {
 
             await().atMost(TIMEOUT).until(() -> follower.dead().isPresent());
             assertThat(follower.dead()).contains("Thread test has died: java.lang.StackOverflowError");
-            await().atMost(TIMEOUT).until(follower.readToEnd()::isCancelled);
         }
     }
 
@@ -119,7 +103,7 @@ class TopicFollowerIT {
                     .get();
             follower.start();
 
-            assertThat(follower.readToEnd()).succeedsWithin(TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> !seen.isEmpty());
             assertThat(seen).containsExactly("kept");
             assertThat(errors).singleElement().isInstanceOf(OffsetOutOfRangeException.class);
         }

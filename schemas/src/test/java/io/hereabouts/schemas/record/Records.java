@@ -1,26 +1,36 @@
 package io.hereabouts.schemas.record;
 
 import io.hereabouts.schemas.avro.Applied;
+import io.hereabouts.schemas.avro.CopyKind;
 import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.avro.FilterInterest;
 import io.hereabouts.schemas.avro.FilterPosition;
+import io.hereabouts.schemas.avro.GroupFailover;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.PartitionExpansionState;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.QueuePage;
+import io.hereabouts.schemas.avro.QueuedCopy;
+import io.hereabouts.schemas.avro.ReceivedPublish;
 import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.Slice;
-import io.hereabouts.schemas.avro.Subscription;
+import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.avro.Will;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -30,7 +40,7 @@ import org.apache.avro.specific.SpecificRecord;
 final class Records {
 
     /** The highest id. */
-    static final int HIGHEST = 16;
+    static final int HIGHEST = 19;
 
     private Records() {}
 
@@ -59,10 +69,8 @@ final class Records {
                         integer(r));
             case SchemaIds.APPLIED -> new Applied(integer(r), integer(r), number(r), number(r));
             case SchemaIds.ENTITY -> new Entity(number(r), list(r, () -> text(r)), r.nextBoolean() ? null : bytes(r));
-            case SchemaIds.SUBSCRIPTION ->
-                new Subscription(
-                        text(r),
-                        text(r),
+            case SchemaIds.STORED_SUBSCRIPTION ->
+                new StoredSubscription(
                         text(r),
                         text(r),
                         text(r),
@@ -75,7 +83,28 @@ final class Records {
             case SchemaIds.EDGE_LEASE -> new EdgeLease(text(r), text(r), integer(r), number(r), integer(r), text(r));
             case SchemaIds.WILL -> new Will(text(r), number(r), bytes(r));
             case SchemaIds.SESSION_CLAIM ->
-                new SessionClaim(text(r), text(r), number(r), r.nextBoolean() ? null : text(r), r.nextBoolean());
+                new SessionClaim(
+                        text(r), r.nextBoolean() ? null : text(r), r.nextBoolean(), r.nextBoolean() ? null : text(r));
+            case SchemaIds.SESSION_CURSOR ->
+                new SessionCursor(
+                        number(r),
+                        r.nextBoolean() ? null : number(r),
+                        text(r),
+                        r.nextBoolean(),
+                        list(r, () -> new ReceivedPublish(integer(r), text(r), r.nextBoolean())),
+                        r.nextBoolean() ? null : queue(r));
+            case SchemaIds.QUEUE_PAGE -> new QueuePage(list(r, () -> copyKind(r)), list(r, () -> copy(r)));
+            case SchemaIds.EDGE_CHECKPOINT ->
+                new EdgeCheckpoint(
+                        text(r),
+                        number(r),
+                        r.nextBoolean(),
+                        number(r),
+                        numbers(r),
+                        number(r),
+                        numbers(r),
+                        numbers(r),
+                        list(r, () -> new GroupFailover(text(r), number(r), number(r))));
             case SchemaIds.EDGE_REMOVAL -> new EdgeRemoval(text(r), text(r));
             case SchemaIds.NEIGHBORHOOD_STATUS ->
                 new NeighborhoodStatus(text(r), number(r), integer(r), list(r, () -> text(r)), text(r), text(r));
@@ -83,6 +112,39 @@ final class Records {
                 new PartitionExpansionState(integer(r), integer(r), integer(r), integer(r), r.nextBoolean());
             default -> throw new IllegalArgumentException("kind " + kind);
         };
+    }
+
+    private static StoredQueue queue(SplittableRandom r) {
+        return new StoredQueue(
+                text(r),
+                number(r),
+                numbers(r),
+                r.nextBoolean(),
+                list(r, () -> integer(r)),
+                bytes(r),
+                number(r),
+                integer(r),
+                bytes(r),
+                Map.of(text(r), number(r)));
+    }
+
+    private static CopyKind copyKind(SplittableRandom r) {
+        return new CopyKind(
+                text(r),
+                integer(r),
+                integer(r),
+                list(r, () -> text(r)),
+                list(r, () -> integer(r)),
+                r.nextBoolean() ? RetainFlag.CLEARED : RetainFlag.RETAINED,
+                list(r, () -> text(r)));
+    }
+
+    private static QueuedCopy copy(SplittableRandom r) {
+        return new QueuedCopy(integer(r), number(r), number(r), r.nextBoolean() ? null : number(r), integer(r));
+    }
+
+    private static List<Long> numbers(SplittableRandom r) {
+        return list(r, () -> number(r));
     }
 
     static Publication publication(SplittableRandom r) {

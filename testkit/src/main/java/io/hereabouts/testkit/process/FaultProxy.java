@@ -17,12 +17,11 @@ import java.util.concurrent.TimeUnit;
 /**
  * A TCP proxy that injects network faults until {@link #restore}: {@link #cut} closes connections, {@link #blackhole} stops
  * all traffic without closing any, {@link #delay} holds responses back. Data that was held back arrives after
- * {@code restore}, as it does with TCP. Thread-safe.
+ * {@code restore}, as it does with TCP. {@link #redirect} changes its target. Thread-safe.
  */
 public final class FaultProxy implements AutoCloseable {
 
     private final String host;
-    private final int target;
     private final ServerSocket server;
     private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
         Thread thread = new Thread(work, "fault-proxy");
@@ -30,6 +29,8 @@ public final class FaultProxy implements AutoCloseable {
         return thread;
     });
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> halfOpen = ConcurrentHashMap.newKeySet();
+    private int target;
     private volatile boolean cut;
     private boolean blackholed;
     private Duration delay = Duration.ZERO;
@@ -56,6 +57,20 @@ public final class FaultProxy implements AutoCloseable {
         cut = true;
         open.forEach(FaultProxy::close);
         open.clear();
+    }
+
+    /**
+     * Ends the clients' connections, and leads new ones to another port.
+     *
+     * @param leaveHalfOpen whether the old target sees its connections as open until it closes them, as when a client
+     *     changes its network
+     */
+    public synchronized void redirect(int port, boolean leaveHalfOpen) {
+        if (leaveHalfOpen) {
+            open.stream().filter(socket -> socket.getLocalPort() != port()).forEach(halfOpen::add);
+        }
+        target = port;
+        open.forEach(this::release);
     }
 
     /** Keeps connections open and lets nothing through. */
@@ -130,6 +145,8 @@ public final class FaultProxy implements AutoCloseable {
                 close(client);
                 throw e;
             }
+            client.setTcpNoDelay(true);
+            upstream.setTcpNoDelay(true);
             open.add(client);
             open.add(upstream);
         }
@@ -159,10 +176,27 @@ public final class FaultProxy implements AutoCloseable {
         } catch (IOException e) {
             // one side is gone, so the other goes as well
         } finally {
-            close(from);
-            close(to);
-            open.remove(from);
-            open.remove(to);
+            release(to);
+            if (halfOpen.contains(from)) {
+                discardInput(from);
+                halfOpen.remove(from);
+            }
+            release(from);
+        }
+    }
+
+    private static void discardInput(Socket socket) {
+        try {
+            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            // it has ended, too
+        }
+    }
+
+    private void release(Socket socket) {
+        if (!halfOpen.contains(socket)) {
+            close(socket);
+            open.remove(socket);
         }
     }
 

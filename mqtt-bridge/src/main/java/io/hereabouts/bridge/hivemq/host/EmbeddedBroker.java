@@ -57,13 +57,13 @@ public final class EmbeddedBroker implements AutoCloseable {
         public static Settings of(EdgeConfig config) {
             try {
                 return new Settings(
-                        config.persistsSessions()
+                        config.isBrokerPersistent()
                                 ? config.mqtt().sessions().orElseThrow()
                                 : Files.createTempDirectory("hereabouts-edge-"),
-                        !config.persistsSessions(),
+                        !config.isBrokerPersistent(),
                         config.mqtt().listeners(),
                         config.mqtt().maxPacket(),
-                        config.queueLimit(),
+                        config.queues().messages(),
                         config.queues().discardsOldest());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -87,7 +87,7 @@ public final class EmbeddedBroker implements AutoCloseable {
     public static void launch(EdgeRuntime runtime, Interceptors interceptors) throws InterruptedException {
         // HiveMQ only logs what an extension throws, and goes on without it
         FutureTask<Void> registration =
-                new FutureTask<>(() -> interceptors.register(Interceptors.Admitting.BROKER), null);
+                new FutureTask<>(() -> interceptors.register(Interceptors.Admitting.OTHERS), null);
         ExtensionMain main = new ExtensionMain() {
             @Override
             public void extensionStart(ExtensionStartInput input, ExtensionStartOutput output) {

@@ -4,20 +4,20 @@ import com.hivemq.logging.EventLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the place of the event log to which HiveMQ reports the messages that it discards. Its SDK has only one counter,
- * which includes every publication that the edge takes. Thread-safe.
+ * Takes the place of the event log to which HiveMQ reports the messages that it discards. Its SDK has only one
+ * counter, without reasons or clients. Thread-safe.
  */
 final class DiscardLog extends EventLog {
 
-    private final ClientQueues.Discards listener;
+    private final BrokerSessions.Discards listener;
 
-    DiscardLog(ClientQueues.Discards listener) {
+    DiscardLog(BrokerSessions.Discards listener) {
         this.listener = listener;
     }
 
     @Override
     public void messageDropped(@Nullable String client, @Nullable String topic, int qos, String reason) {
-        // what the edge has taken is not lost, and DeliveryHandler reports what is too large
+        // DeliveryHandler reports what is prevented or too large
         if (!reason.startsWith("Extension prevented") && !reason.startsWith("Maximum packet size")) {
             listener.discarded(String.valueOf(client), qos, reason);
         }

@@ -7,25 +7,15 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
- * Keeps HiveMQ from stalling when a message has expired between its queue and the client. HiveMQ drops such a message
- * without notifying its QoS handling: it waits for the message to be acknowledged, and the client receives nothing
- * more, even after a reconnect. One thread.
+ * Keeps HiveMQ from stalling when a message of its own has expired between its queue and the client. HiveMQ drops such
+ * a message without notifying its QoS handling: it waits for the message to be acknowledged, and the client receives
+ * nothing more, even after a reconnect. Stateless.
  */
 final class ExpiredHandler extends ChannelInboundHandlerAdapter {
-
-    private final DeliveryEvents events;
-
-    ExpiredHandler(DeliveryEvents events) {
-        this.events = events;
-    }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof PublishDroppedEvent dropped && dropped.getMessage() instanceof PublishWithFuture expired) {
-            DeliveryHandler.tagIn(expired)
-                    .flatMap(DeliveryTag::parse)
-                    .ifPresent(
-                            tag -> events.expired(tag.token(), expired.getQoS().getQosNumber()));
             // HiveMQ then removes it from its queue
             expired.getFuture().set(PublishStatus.DELIVERED);
         }

@@ -8,7 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
- * Finishes the QoS 2 exchanges with a subscriber that HiveMQ would leave half done (MQTT 5.0 §4.3.3). HiveMQ puts a
+ * Finishes the QoS 2 exchanges of its own messages that HiveMQ would leave half done (MQTT 5.0 §4.3.3). HiveMQ puts a
  * PUBREL into the client's queue for each PUBREC; if one stays there, the client gets nothing any more. One thread.
  */
 final class Qos2Handler extends ChannelInboundHandlerAdapter {

@@ -1,175 +1,169 @@
 package io.hereabouts.bridge.hivemq.internal;
 
+import static io.hereabouts.bridge.hivemq.internal.Channels.passedOn;
+import static io.hereabouts.bridge.hivemq.internal.Channels.publish;
+import static io.hereabouts.bridge.hivemq.internal.Channels.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.ImmutableList;
+import com.hivemq.bootstrap.ClientConnectionContext;
+import com.hivemq.bootstrap.ClientState;
 import com.hivemq.mqtt.event.PublishDroppedEvent;
 import com.hivemq.mqtt.message.QoS;
 import com.hivemq.mqtt.message.mqtt5.Mqtt5UserProperties;
-import com.hivemq.mqtt.message.mqtt5.MqttUserProperty;
 import com.hivemq.mqtt.message.puback.PUBACK;
+import com.hivemq.mqtt.message.pubcomp.PUBCOMP;
 import com.hivemq.mqtt.message.publish.PUBLISH;
-import com.hivemq.mqtt.message.publish.PUBLISHFactory;
 import com.hivemq.mqtt.message.pubrec.PUBREC;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import com.hivemq.mqtt.message.reason.Mqtt5PubRecReasonCode;
+import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.delivery.Outbox;
+import io.hereabouts.bridge.delivery.Recipient;
+import io.hereabouts.bridge.delivery.ScriptedLog;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.avro.UserProperty;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.time.Clock;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** With HiveMQ's own messages. */
+/** With HiveMQ's own messages, and a client whose Receive Maximum is 2. */
 class DeliveryHandlerTest {
 
-    private final List<String> told = new ArrayList<>();
-    private final List<Object> events = new ArrayList<>();
-    private boolean fails;
-    private final EmbeddedChannel channel = new EmbeddedChannel(
-            new DeliveryHandler(
-                    new DeliveryEvents() {
-                        @Override
-                        public void written(long token, int qos, int packetId) {
-                            if (fails) {
-                                throw new IllegalStateException("a bug");
-                            }
-                            told.add("written " + token + " qos " + qos + " id " + packetId);
-                        }
+    private static final int FIRST = Outbox.FIRST_PACKET_ID;
 
-                        @Override
-                        public void acknowledged(int packetId) {
-                            told.add("acknowledged " + packetId);
-                        }
-
-                        @Override
-                        public void prevented(int packetId) {
-                            told.add("prevented " + packetId);
-                        }
-
-                        @Override
-                        public void tooLarge(int packetId, int qos) {
-                            told.add("too large " + packetId);
-                        }
-
-                        @Override
-                        public void expired(long token, int qos) {
-                            told.add("expired " + token + " qos " + qos);
-                        }
-
-                        @Override
-                        public boolean isUnwritten(long token) {
-                            return token > 5;
-                        }
-
-                        @Override
-                        public void failed(Throwable why) {
-                            told.add("failed: " + why.getMessage());
-                        }
-                    },
-                    Clock.systemUTC()),
-            new ChannelInboundHandlerAdapter() {
+    private final List<List<Acknowledgement>> reports = new ArrayList<>();
+    private final DeliveryHandler handler = new DeliveryHandler(
+            new ClientPipeline.Listener() {
                 @Override
-                public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-                    events.add(event);
+                public void authenticated(boolean sessionPresent, long sessionExpirySeconds) {}
+
+                @Override
+                public void acknowledged(List<Acknowledgement> acknowledgements) {
+                    reports.add(acknowledgements);
                 }
-            });
 
-    private static PUBLISH publish(String topic, MqttUserProperty... properties) {
-        return new PUBLISHFactory.Mqtt5Builder()
-                .withHivemqId("h")
-                .withTopic(topic)
-                .withQoS(QoS.AT_LEAST_ONCE)
-                .withOnwardQos(QoS.AT_LEAST_ONCE)
-                .withPayload(new byte[] {7})
-                .withMessageExpiryInterval(60)
-                .withContentType("text/plain")
-                .withPacketIdentifier(9)
-                .withUserProperties(Mqtt5UserProperties.of(ImmutableList.copyOf(properties)))
-                .build();
-    }
+                @Override
+                public void tooLarge(int qos) {}
 
-    private static MqttUserProperty note(DeliveryTag note) {
-        return new MqttUserProperty(DeliveryTag.PROPERTY, note.text());
+                @Override
+                public void closed(boolean normal, long sessionExpirySeconds) {}
+            },
+            () -> 2,
+            () -> Instant.EPOCH);
+    private final EmbeddedChannel channel = Channels.authenticated(handler);
+
+    private static Outbound copy(int qos, int packetId) {
+        Recipient recipient = new Recipient("c", qos, List.of(), List.of(), RetainFlag.CLEARED, null);
+        return new Outbound.Publish(
+                recipient,
+                new Message("car", ScriptedLog.publication("id", qos, 0), 0),
+                packetId,
+                false,
+                Long.MAX_VALUE);
     }
 
     @Test
-    void shouldGiveAMessageBackWhatItsClientIsToSee() {
-        MqttUserProperty first = new MqttUserProperty("k", "1");
-        MqttUserProperty second = new MqttUserProperty("k", "2");
+    void shouldWriteAllThatItsClientIsToSee() {
+        Publication publication = Publication.newBuilder(ScriptedLog.publication("id", 2, 0))
+                .setPayload(ByteBuffer.wrap(new byte[] {6, 7}, 1, 1))
+                .setContentType("text/plain")
+                .setResponseTopic("r")
+                .setCorrelationData(ByteBuffer.wrap(new byte[] {1}))
+                .setUserProperties(List.of(new UserProperty("k", "1")))
+                .build();
+        Recipient recipient = new Recipient("c", 1, List.of("n"), List.of(3, 4), RetainFlag.RETAINED, null);
+        AtomicBoolean reported = new AtomicBoolean();
 
-        channel.writeOutbound(
-                publish("t/1", first, note(new DeliveryTag(5, List.of(3, 4), true, Long.MAX_VALUE)), second));
+        handler.send(
+                List.of(new Outbound.Publish(recipient, new Message("car", publication, 0), FIRST, true, 60_000)),
+                () -> reported.set(true));
 
         PUBLISH written = channel.readOutbound();
-        assertThat(written.getTopic()).isEqualTo("t/1");
-        assertThat(written.getUserProperties().asList()).containsExactly(first, second);
+        assertThat(written)
+                .returns("a", PUBLISH::getTopic)
+                .returns(QoS.AT_LEAST_ONCE, PUBLISH::getQoS)
+                .returns(FIRST, PUBLISH::getPacketIdentifier)
+                .returns(true, PUBLISH::isDuplicateDelivery)
+                .returns(true, PUBLISH::isRetain)
+                .returns(60L, PUBLISH::getMessageExpiryInterval)
+                .returns("text/plain", PUBLISH::getContentType)
+                .returns("r", PUBLISH::getResponseTopic);
+        assertThat(written.getUserProperties().asList())
+                .map(property -> property.getName() + "=" + property.getValue())
+                .containsExactly("k=1", "entity=car", "neighborhood-id=n", "publication-id=id");
         assertThat(written.getSubscriptionIdentifiers().asList()).containsExactly(3, 4);
-        assertThat(written.isRetain()).isTrue();
-        assertThat(written.getPacketIdentifier()).isEqualTo(9);
+        assertThat(written.getCorrelationData()).containsExactly(1);
         assertThat(written.getPayload()).containsExactly(7);
-        assertThat(written.getMessageExpiryInterval()).isEqualTo(60);
-        assertThat(written.getContentType()).isEqualTo("text/plain");
-        assertThat(told).containsExactly("written 5 qos 1 id 9");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"5, true", "6, false"})
-    void shouldSetDupOnlyOnWhatMayHaveBeenWritten(long token, boolean dup) {
-        PUBLISH again = publish("t", note(new DeliveryTag(token, List.of(), false, Long.MAX_VALUE)));
-        again.setDuplicateDelivery(true);
-
-        channel.writeOutbound(again);
-
-        assertThat(channel.<PUBLISH>readOutbound().isDuplicateDelivery()).isEqualTo(dup);
+        assertThat(reported).isTrue();
     }
 
     @Test
-    void shouldLeaveWhatIsNotTheEdgesAsItIs() {
-        PUBLISH plain = publish("t", new MqttUserProperty("k", "1"));
-        PUBACK other = new PUBACK(1);
+    void shouldReportItsOwnAcknowledgementsTogetherAndPassOnHivemqs() {
+        channel.writeInbound(
+                new PUBACK(FIRST),
+                new PUBACK(1),
+                new PUBREC(FIRST + 1),
+                new PUBREC(2),
+                new PUBCOMP(FIRST + 2),
+                new PUBREC(
+                        FIRST + 3, Mqtt5PubRecReasonCode.QUOTA_EXCEEDED, null, Mqtt5UserProperties.NO_USER_PROPERTIES));
 
-        channel.writeOutbound(plain, other);
-
-        assertThat(channel.<Object>readOutbound()).isSameAs(plain);
-        assertThat(channel.<Object>readOutbound()).isSameAs(other);
-        assertThat(told).isEmpty();
+        assertThat(passedOn(channel)).containsExactly("PUBACK 1", "PUBREC 2");
+        assertThat(reports)
+                .containsExactly(List.of(
+                        new Acknowledgement(Acknowledgement.Kind.COMPLETED, FIRST),
+                        new Acknowledgement(Acknowledgement.Kind.RECEIVED, FIRST + 1),
+                        new Acknowledgement(Acknowledgement.Kind.COMPLETED, FIRST + 2),
+                        new Acknowledgement(Acknowledgement.Kind.COMPLETED, FIRST + 3)));
     }
 
     @Test
-    void shouldReportWhatClientsAcknowledgeAndPassItOn() {
-        PUBACK puback = new PUBACK(2);
-        PUBREC pubrec = new PUBREC(3);
+    void shouldShareTheReceiveMaximumWithHivemq() {
+        channel.writeOutbound(publish(QoS.AT_LEAST_ONCE, 1));
+        handler.send(List.of(copy(2, FIRST), copy(1, FIRST + 1), copy(0, 0)), null);
+        channel.writeOutbound(publish(QoS.AT_LEAST_ONCE, 2));
+        assertThat(written(channel)).containsExactly("PUBLISH 1", "PUBLISH 32768", "PUBLISH 0");
 
-        channel.writeInbound(puback, pubrec);
+        channel.writeInbound(new PUBREC(FIRST));
+        handler.send(List.of(new Outbound.Release(FIRST)), null);
+        assertThat(written(channel)).containsExactly("PUBREL 32768");
 
-        assertThat(channel.<Object>readInbound()).isSameAs(puback);
-        assertThat(channel.<Object>readInbound()).isSameAs(pubrec);
-        assertThat(told).containsExactly("acknowledged 2", "acknowledged 3");
+        channel.writeInbound(new PUBCOMP(FIRST));
+        assertThat(written(channel)).containsExactly("PUBLISH 32769");
+        channel.writeInbound(new PUBACK(1));
+        assertThat(written(channel)).containsExactly("PUBLISH 2");
     }
 
     @Test
-    void shouldReportWhatAnotherExtensionPrevents() {
-        PublishDroppedEvent dropped = new PublishDroppedEvent(publish("t"));
+    void shouldReportWhatAnotherExtensionPreventsAndSendTheNext() {
+        handler.send(List.of(copy(1, FIRST), copy(1, FIRST + 1), copy(1, FIRST + 2)), null);
+        assertThat(written(channel)).hasSize(2);
 
-        channel.pipeline().fireUserEventTriggered(dropped);
+        channel.pipeline().fireUserEventTriggered(new PublishDroppedEvent(publish(QoS.AT_LEAST_ONCE, FIRST)));
 
-        assertThat(told).containsExactly("prevented 9");
-        assertThat(events).containsExactly(dropped);
+        assertThat(written(channel)).containsExactly("PUBLISH 32770");
+        assertThat(reports).containsExactly(List.of(new Acknowledgement(Acknowledgement.Kind.PREVENTED, FIRST)));
     }
 
     @Test
-    void shouldLetHivemqGoOnAfterAMessageThatFails() {
-        fails = true;
-        PUBLISH publish = publish("t", note(new DeliveryTag(5, List.of(), false, Long.MAX_VALUE)));
+    void shouldSendNothingAfterADisconnectAndFailWhatIsHeld() {
+        handler.send(List.of(copy(1, FIRST), copy(1, FIRST + 1)), null);
+        var held = channel.writeAndFlush(publish(QoS.AT_LEAST_ONCE, 1));
+        assertThat(written(channel)).hasSize(2);
 
-        channel.writeOutbound(publish);
+        ClientConnectionContext.of(channel).proposeClientState(ClientState.DISCONNECTING);
+        handler.send(List.of(copy(0, 0)), null);
+        channel.writeInbound(new PUBACK(FIRST));
+        assertThat(written(channel)).isEmpty();
 
-        assertThat(channel.<Object>readOutbound()).isNull();
-        assertThat(told).containsExactly("failed: a bug");
-        assertThat(events).singleElement().isInstanceOfSatisfying(PublishDroppedEvent.class, dropped -> assertThat(
-                        dropped.getMessage())
-                .isSameAs(publish));
+        channel.finish();
+        assertThat(held.cause()).isInstanceOf(ClosedChannelException.class);
     }
 }

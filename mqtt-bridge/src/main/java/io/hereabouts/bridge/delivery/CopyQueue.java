@@ -1,0 +1,114 @@
+package io.hereabouts.bridge.delivery;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The copies of QoS 1 and 2 that one client has yet to be sent, first in, first out. Only both ends are objects; the
+ * middle of a long queue is {@link Page}s, which are stored once however often the ends change. Owned by one thread.
+ */
+final class CopyQueue {
+
+    static final int PAGE_SIZE = 512;
+
+    /** Copies that may keep their payloads: enough for a burst, few enough for a cursor. */
+    private static final int MAX_FRONT = 4 * PAGE_SIZE;
+
+    private static final int COPY_BYTES = 160;
+
+    private final String client;
+    private final Deque<Copy> front = new ArrayDeque<>(2);
+    private final Deque<Page> pages = new ArrayDeque<>(0);
+    private final List<Copy> back = new ArrayList<>(0);
+    private long firstPage;
+    private long pageBytes;
+    private int size;
+
+    CopyQueue(String client) {
+        this.client = client;
+    }
+
+    /** Fills an empty queue with what was stored. */
+    void restore(List<Copy> first, long numberOfFirstPage, List<Page> middle, List<Copy> last) {
+        front.addAll(first);
+        firstPage = numberOfFirstPage;
+        middle.forEach(this::add);
+        back.addAll(last);
+        size = first.size() + middle.stream().mapToInt(Page::size).sum() + last.size();
+    }
+
+    /** Whether the next copy may keep its payload. */
+    boolean hasSpaceInFront() {
+        return pages.isEmpty() && back.isEmpty() && front.size() < MAX_FRONT;
+    }
+
+    void add(Copy copy) {
+        size++;
+        if (hasSpaceInFront() && (copy.message != null || front.size() < PAGE_SIZE)) {
+            front.add(copy);
+            return;
+        }
+        back.add(copy);
+        if (back.size() >= PAGE_SIZE) {
+            add(Page.of(back));
+            back.clear();
+        }
+    }
+
+    private void add(Page page) {
+        pages.add(page);
+        pageBytes += page.framed().length;
+    }
+
+    @Nullable
+    Copy peek() {
+        while (front.isEmpty() && size > 0) {
+            Page page = pages.poll();
+            if (page == null) {
+                front.addAll(back);
+                back.clear();
+            } else {
+                firstPage++;
+                pageBytes -= page.framed().length;
+                front.addAll(page.copies(client));
+            }
+        }
+        return front.peek();
+    }
+
+    /** Removes the copy that {@link #peek} has returned. */
+    Copy remove() {
+        size--;
+        return front.remove();
+    }
+
+    int size() {
+        return size;
+    }
+
+    /** About how much memory it takes, without payloads. */
+    long bytes() {
+        return pageBytes + (long) COPY_BYTES * (front.size() + back.size());
+    }
+
+    Collection<Copy> front() {
+        return front;
+    }
+
+    /** Pages are numbered consecutively, and no number is used twice. */
+    long firstPage() {
+        return firstPage;
+    }
+
+    Collection<Page> pages() {
+        return pages;
+    }
+
+    Collection<Copy> back() {
+        return back;
+    }
+}

@@ -1,0 +1,139 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.kafka.TopicReader;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link DeliveryLog} in Kafka. One thread reads, request by request, and another makes cuts, all that wait at
+ * once. Thread-safe.
+ */
+public final class KafkaDeliveryLog implements DeliveryLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaDeliveryLog.class);
+    private static final Duration IDLE = Duration.ofMillis(100);
+    private static final Duration FETCH = Duration.ofMillis(50);
+
+    /** Small, because a read may be for one record. Kafka returns a larger batch all the same. */
+    private static final int FETCH_BYTES = 256 << 10;
+
+    private record Read(TopicPartition log, long offset, CompletableFuture<Batch> result) {}
+
+    private final EdgeRuntime runtime;
+    private final TopicReader reader;
+    private final Cuts cuts;
+    private final BlockingQueue<Read> reads = new LinkedBlockingQueue<>();
+
+    /** Of the reader's thread: the read that is repeated until it succeeds, and how far each log is known to go. */
+    private @Nullable Read current;
+
+    private final Map<TopicPartition, Long> ends = new HashMap<>();
+
+    public KafkaDeliveryLog(EdgeRuntime runtime, Supplier<Generations> generations) {
+        Map<String, Object> settings = runtime.config().kafka().consumer(runtime.clientId("backlog"));
+        settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, FETCH_BYTES);
+        // the consumer fetches ahead, and the next read would have to wait for that
+        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 0);
+        settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
+        this.runtime = runtime;
+        this.reader = runtime.own(TopicReader.open(settings));
+        this.cuts = runtime.own(new Cuts(runtime, generations));
+        runtime.follow(new TopicFollower(reader, this::poll));
+    }
+
+    @Override
+    public TopicPartition of(EdgeId edge) {
+        return new TopicPartition(runtime.config().topics().deliveries(edge), 0);
+    }
+
+    @Override
+    public CompletableFuture<Batch> read(TopicPartition log, long offset) {
+        Read read = new Read(log, offset, new CompletableFuture<>());
+        reads.add(read);
+        return read.result();
+    }
+
+    @Override
+    public CompletableFuture<Long> cut(EdgeId edge) {
+        return cuts.cut(of(edge));
+    }
+
+    @Override
+    public void deleteBefore(EdgeId edge, long offset) {
+        var unused = runtime.admin()
+                .deleteRecords(Map.of(of(edge), RecordsToDelete.beforeOffset(offset)))
+                .all()
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        LOG.debug(
+                                "Failed to delete the records of {} before offset {}: {}",
+                                of(edge),
+                                offset,
+                                failure.toString());
+                    }
+                });
+    }
+
+    private void poll() throws InterruptedException {
+        Read read = current == null ? reads.poll(IDLE.toMillis(), TimeUnit.MILLISECONDS) : current;
+        current = read;
+        Batch batch = read == null ? null : attempt(read.log(), read.offset());
+        if (read != null && batch != null) {
+            current = null;
+            runtime.loop().execute(() -> read.result().complete(batch));
+        }
+    }
+
+    /** Null if Kafka has not answered yet. */
+    private @Nullable Batch attempt(TopicPartition log, long offset) {
+        KafkaConsumer<byte[], byte[]> consumer = reader.consumer();
+        if (consumer.partitionsFor(log.topic()).isEmpty()) {
+            return new Batch(0, 0, List.of());
+        }
+        if (!consumer.assignment().contains(log)) {
+            consumer.assign(List.of(log));
+            consumer.seek(log, offset);
+        } else if (consumer.position(log) != offset) {
+            consumer.seek(log, offset);
+        }
+        if (offset >= ends.getOrDefault(log, 0L)) {
+            ends.putAll(reader.endOffsets());
+        }
+        if (offset == ends.getOrDefault(log, 0L)) {
+            return new Batch(offset, offset, List.of());
+        }
+        try {
+            List<ConsumerRecord<byte[], byte[]>> records = reader.poll(FETCH);
+            long next = consumer.position(log);
+            if (next == offset) {
+                ends.remove(log);
+                return null;
+            }
+            return new Batch(offset, next, records);
+        } catch (OffsetOutOfRangeException e) {
+            ends.remove(log);
+            reader.seekToBeginning(List.of(log));
+            return new Batch(consumer.position(log), consumer.position(log), List.of());
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection on which an {@link Outbox} sends. Called on the edge's thread; nothing blocks or calls back at once.
+ */
+public interface Link {
+
+    /** The client's Receive Maximum, 1 to 65,535. */
+    int receiveMaximum();
+
+    /** The client's Maximum Packet Size, in bytes. */
+    long maxPacketBytes();
+
+    /**
+     * Writes the packets in order, after those of earlier calls.
+     *
+     * @param written if not null, run on the edge's thread when the socket has taken them
+     */
+    void send(List<Outbound> packets, @Nullable Runnable written);
+
+    /** Ends the connection with a DISCONNECT; the session goes on. */
+    void disconnect(ReasonCode code, String reason);
+}

@@ -1,0 +1,96 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.avro.specific.SpecificRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads messages that were kept as a {@link RecordRef}. Each log is read in the order of its offsets, once for all who
+ * wait. Owned by the edge's thread.
+ */
+final class MessageLoader {
+
+    private record Request(RecordRef ref, CompletableFuture<Optional<Message>> result) {}
+
+    private final DeliveryLog logs;
+
+    /** Has a log exactly while a read of it is under way. */
+    private final Map<TopicPartition, NavigableMap<Long, List<Request>>> wanted = new HashMap<>();
+
+    MessageLoader(DeliveryLog logs) {
+        this.logs = logs;
+    }
+
+    /** The messages, in the same order; each is empty if the log does not have it any more. */
+    List<CompletableFuture<Optional<Message>>> load(List<RecordRef> refs) {
+        List<CompletableFuture<Optional<Message>>> results = new ArrayList<>(refs.size());
+        for (RecordRef ref : refs) {
+            Request request = new Request(ref, new CompletableFuture<>());
+            boolean idle = !wanted.containsKey(ref.log());
+            var requests = wanted.computeIfAbsent(ref.log(), log -> new TreeMap<>());
+            requests.computeIfAbsent(ref.offset(), offset -> new ArrayList<>(1)).add(request);
+            if (idle) {
+                read(ref.log(), requests, ref.offset());
+            }
+            results.add(request.result());
+        }
+        return results;
+    }
+
+    private void read(TopicPartition log, NavigableMap<Long, List<Request>> requests, long offset) {
+        EdgeLoop.watch(logs.read(log, offset).thenAccept(batch -> {
+            Map<Long, ConsumerRecord<byte[], byte[]>> found = new HashMap<>();
+            batch.records().forEach(record -> found.put(record.offset(), record));
+            var answered = requests.subMap(offset, Math.max(offset + 1, batch.next()));
+            List<List<Request>> ready = List.copyOf(answered.values());
+            answered.clear();
+            if (requests.isEmpty()) {
+                wanted.remove(log);
+            } else {
+                read(log, requests, Objects.requireNonNullElse(requests.higherKey(offset), requests.firstKey()));
+            }
+            ready.forEach(same -> answer(same, found.get(same.get(0).ref().offset())));
+        }));
+    }
+
+    private static void answer(List<Request> requests, @Nullable ConsumerRecord<byte[], byte[]> record) {
+        Optional<Message> message =
+                record == null ? Optional.empty() : decode(requests.get(0).ref().log(), record);
+        for (Request request : requests) {
+            boolean isSame =
+                    record != null && record.timestamp() == request.ref().appendedAt();
+            request.result().complete(isSame ? message : Optional.empty());
+        }
+    }
+
+    /** A delivery, or a retained publication. */
+    private static Optional<Message> decode(TopicPartition log, ConsumerRecord<byte[], byte[]> record) {
+        try {
+            SpecificRecord value = record.value() == null ? null : Framing.decode(record.value());
+            if (value instanceof Delivery delivery) {
+                return Optional.of(Routed.of(log, record, delivery).message());
+            }
+            return value instanceof Publication retained
+                    ? Optional.of(Message.of(RetainedKey.parse(record.key()).entity(), retained, 0))
+                    : Optional.empty();
+        } catch (UndecodableException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
+
+/** A packet that an {@link Outbox} sends to its client. */
+public sealed interface Outbound {
+
+    /** 0 for a PUBLISH of QoS 0. */
+    int packetId();
+
+    /**
+     * A PUBLISH.
+     *
+     * @param duplicate its DUP flag
+     * @param expiresAt milliseconds since 1970, or {@link Long#MAX_VALUE}
+     */
+    record Publish(Recipient recipient, Message message, int packetId, boolean duplicate, long expiresAt)
+            implements Outbound {
+
+        /** Its RETAIN flag (MQTT 5.0 §3.3.1.3). */
+        public boolean retain() {
+            return recipient.retain() == RetainFlag.RETAINED
+                    || (recipient.retain() == RetainFlag.AS_PUBLISHED
+                            && message.publication().getRetain());
+        }
+
+        /** Its Message Expiry Interval if it is written now, in seconds and at least 1; empty if it never expires. */
+        public OptionalLong expiryInterval(long now) {
+            return expiresAt == Long.MAX_VALUE
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(Expiry.interval(expiresAt, now));
+        }
+
+        /** Visits name and value of its user properties: the publisher's, then the edge's. */
+        public void forEachUserProperty(BiConsumer<String, String> each) {
+            Publication publication = message.publication();
+            for (UserProperty property : publication.getUserProperties()) {
+                each.accept(property.getName(), property.getValue());
+            }
+            if (message.hasEntity()) {
+                each.accept(UserPropertyNames.DEFAULT.entity(), message.key());
+                for (String id : recipient.neighborhoodIds()) {
+                    each.accept(UserPropertyNames.DEFAULT.neighborhoodId(), id);
+                }
+                each.accept(UserPropertyNames.DEFAULT.publicationId(), publication.getPublicationId());
+            }
+        }
+    }
+
+    /** A PUBREL. */
+    record Release(int packetId) implements Outbound {}
+}

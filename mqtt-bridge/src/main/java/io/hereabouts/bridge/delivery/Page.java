@@ -1,0 +1,122 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.model.interest.Group;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.schemas.avro.CopyKind;
+import io.hereabouts.schemas.avro.QueuePage;
+import io.hereabouts.schemas.avro.QueuedCopy;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Consecutive copies of one client, encoded once for memory and for Kafka: about ten bytes each. Immutable.
+ *
+ * @param framed a {@link QueuePage} with its schema id; not to be changed
+ * @param needs by Kafka topic, the lowest offset of a copy
+ */
+@SuppressWarnings("ArrayRecordComponent") // compared by identity
+record Page(byte[] framed, int size, Map<String, Long> needs) {
+
+    private record Kind(TopicPartition log, Recipient recipient) {}
+
+    static Page of(Collection<Copy> copies) {
+        Map<Kind, Integer> kinds = new LinkedHashMap<>();
+        List<QueuedCopy> encoded = new ArrayList<>(copies.size());
+        long offset = 0;
+        long appendedAt = 0;
+        for (Copy copy : copies) {
+            RecordRef ref = copy.ref;
+            encoded.add(new QueuedCopy(
+                    kinds.computeIfAbsent(new Kind(ref.log(), copy.recipient), kind -> kinds.size()),
+                    ref.offset() - offset,
+                    ref.appendedAt() - appendedAt,
+                    ref.expiresAt() == Long.MAX_VALUE ? null : ref.expiresAt() - ref.appendedAt(),
+                    ref.size()));
+            offset = ref.offset();
+            appendedAt = ref.appendedAt();
+        }
+        QueuePage page = new QueuePage(kinds.keySet().stream().map(Page::encode).toList(), encoded);
+        return new Page(Framing.encode(page), copies.size(), needs(copies));
+    }
+
+    /** @throws UndecodableException if these are not the bytes of a page */
+    static Page of(String client, byte[] framed) throws UndecodableException {
+        List<Copy> copies = decode(client, ByteBuffer.wrap(framed));
+        return new Page(framed, copies.size(), needs(copies));
+    }
+
+    List<Copy> copies(String client) {
+        try {
+            return decode(client, ByteBuffer.wrap(framed));
+        } catch (UndecodableException e) {
+            throw new IllegalStateException("could be decoded before", e);
+        }
+    }
+
+    static List<Copy> decode(String client, ByteBuffer framed) throws UndecodableException {
+        QueuePage page = Framing.decode(framed, QueuePage.class);
+        try {
+            List<Kind> kinds =
+                    page.getKinds().stream().map(kind -> decode(client, kind)).toList();
+            List<Copy> copies = new ArrayList<>(page.getCopies().size());
+            long offset = 0;
+            long appendedAt = 0;
+            for (QueuedCopy copy : page.getCopies()) {
+                offset += copy.getOffset();
+                appendedAt += copy.getAppendedAt();
+                Kind kind = kinds.get(copy.getKind());
+                long expiresAt = copy.getLifetime() == null ? Long.MAX_VALUE : appendedAt + copy.getLifetime();
+                RecordRef ref = new RecordRef(kind.log(), offset, appendedAt, expiresAt, copy.getSize());
+                copies.add(new Copy(ref, kind.recipient(), Copy.RESTORED));
+            }
+            return copies;
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new UndecodableException("queue page: " + e.getMessage());
+        }
+    }
+
+    private static Map<String, Long> needs(Collection<Copy> copies) {
+        Map<String, Long> needs = new HashMap<>();
+        copies.forEach(copy -> needs.merge(copy.ref.log().topic(), copy.ref.offset(), Math::min));
+        return Map.copyOf(needs);
+    }
+
+    private static CopyKind encode(Kind kind) {
+        Recipient recipient = kind.recipient();
+        Group group = recipient.group();
+        return new CopyKind(
+                kind.log().topic(),
+                kind.log().partition(),
+                recipient.qos(),
+                recipient.neighborhoodIds(),
+                recipient.subscriptionIdentifiers(),
+                recipient.retain(),
+                group == null
+                        ? List.of()
+                        : List.of(group.neighborhood().value(), group.filter().text()));
+    }
+
+    private static Kind decode(String client, CopyKind kind) {
+        List<String> group = kind.getGroup();
+        return new Kind(
+                new TopicPartition(kind.getKafkaTopic(), kind.getPartition()),
+                new Recipient(
+                        client,
+                        kind.getQos(),
+                        List.copyOf(kind.getNeighborhoodIds()),
+                        List.copyOf(kind.getSubscriptionIdentifiers()),
+                        kind.getRetain(),
+                        group.isEmpty()
+                                ? null
+                                : new Group(NeighborhoodId.of(group.get(0)), SubscribedFilter.parse(group.get(1)))));
+    }
+}

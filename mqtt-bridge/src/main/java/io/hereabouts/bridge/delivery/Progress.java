@@ -1,0 +1,44 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.model.interest.EdgeId;
+import org.jspecify.annotations.Nullable;
+
+/** Up to where an {@link Outbox} has been offered its copies. Owned by the edge's thread. */
+final class Progress {
+
+    /** Whose deliveries it follows. */
+    final EdgeId edge;
+
+    /** It is offered nothing from before this offset. Advances only while it is catching up. */
+    long offset;
+
+    /** What it has had; null if its session began in this run of the edge. Advances only while it is catching up. */
+    @Nullable
+    Watermarks seen;
+
+    /** Whether {@link CatchUp} reads for it, instead of the edge's consumer. */
+    boolean catchingUp;
+
+    Progress(EdgeId edge, long offset, @Nullable Watermarks seen, boolean catchingUp) {
+        this.edge = edge;
+        this.offset = offset;
+        this.seen = seen;
+        this.catchingUp = catchingUp;
+    }
+
+    /** Whether the delivery is new to the outbox. */
+    boolean accept(Routed routed) {
+        if (routed.ref().offset() < offset) {
+            return false;
+        }
+        return seen == null || (catchingUp ? seen.advance(routed.delivery()) : !seen.covers(routed.delivery()));
+    }
+
+    /** @param consumed where the edge's consumer stands */
+    LogPosition position(LogPosition consumed) {
+        Watermarks own = seen == null ? new Watermarks() : seen;
+        return catchingUp
+                ? new LogPosition(edge, offset, own.copy())
+                : new LogPosition(edge, Math.max(offset, consumed.offset()), own.merged(consumed.watermarks()));
+    }
+}

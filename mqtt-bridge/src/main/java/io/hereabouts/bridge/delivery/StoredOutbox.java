@@ -1,0 +1,93 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An {@link Outbox} as Kafka has it.
+ *
+ * @param pages the framed {@link QueuePage}s by their numbers; the same array as long as a page exists
+ */
+public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
+
+    /**
+     * What is to be stored of an outbox. Linear in the pages, and in the copies that are not in one.
+     *
+     * @param consumed where the edge's consumer stands
+     * @param lagging false only if the outbox {@linkplain Outbox#isLagging is not}, and is stored again before it is
+     */
+    public static StoredOutbox of(Outbox outbox, LogPosition consumed, boolean lagging, DeliveryLog log) {
+        CopyQueue waiting = outbox.waiting;
+        Page front = Page.of(Stream.concat(outbox.window.copies().stream(), waiting.front().stream())
+                .toList());
+        Page back = Page.of(waiting.back());
+        LogPosition position = outbox.progress.position(consumed);
+        Map<Long, byte[]> pages = new LinkedHashMap<>();
+        waiting.pages().forEach(page -> pages.put(waiting.firstPage() + pages.size(), page.framed()));
+        Map<String, Long> needs = new HashMap<>();
+        if (lagging) {
+            needs.put(log.of(position.edge()).topic(), position.offset());
+            Stream.concat(Stream.of(front, back), waiting.pages().stream())
+                    .forEach(page -> page.needs().forEach((topic, offset) -> needs.merge(topic, offset, Math::min)));
+        }
+        outbox.changed = false;
+        return new StoredOutbox(
+                new StoredQueue(
+                        position.edge().value(),
+                        position.offset(),
+                        position.watermarks().toList(),
+                        lagging,
+                        outbox.window.packetIds(),
+                        ByteBuffer.wrap(front.framed()),
+                        waiting.firstPage(),
+                        pages.size(),
+                        ByteBuffer.wrap(back.framed()),
+                        needs),
+                pages);
+    }
+
+    /**
+     * The outbox again, which has to catch up.
+     *
+     * @param acknowledged the last checkpoint of the edge that has stored it; null if there is none
+     */
+    Outbox restore(String client, @Nullable LogPosition acknowledged, Outboxes all) throws UndecodableException {
+        EdgeId edge = EdgeId.of(queue.getEdge());
+        Watermarks seen = Watermarks.of(queue.getWatermarks());
+        if (!queue.getLagging() && acknowledged != null && acknowledged.offset() > queue.getOffset()) {
+            Progress progress = new Progress(edge, acknowledged.offset(), seen.merged(acknowledged.watermarks()), true);
+            Outbox empty = new Outbox(client, progress, all);
+            empty.waiting.restore(List.of(), queue.getFirstPage() + queue.getPages(), List.of(), List.of());
+            return empty;
+        }
+        Outbox outbox = new Outbox(client, new Progress(edge, queue.getOffset(), seen, true), all);
+        List<Copy> front = Page.decode(client, queue.getFront());
+        int inFlight = Math.min(front.size(), queue.getPacketIds().size());
+        for (int i = 0; i < inFlight; i++) {
+            outbox.window.restore(front.get(i), queue.getPacketIds().get(i));
+        }
+        List<Page> middle = new ArrayList<>();
+        for (long number = queue.getFirstPage(); middle.size() < queue.getPages(); number++) {
+            byte[] page = pages.get(number);
+            if (page == null) {
+                throw new UndecodableException("queue page " + number + " is missing");
+            }
+            middle.add(Page.of(client, page));
+        }
+        outbox.waiting.restore(
+                front.subList(inFlight, front.size()),
+                queue.getFirstPage(),
+                middle,
+                Page.decode(client, queue.getBack()));
+        return outbox;
+    }
+}

@@ -1,0 +1,158 @@
+package io.hereabouts.bridge.hivemq;
+
+import com.hivemq.extension.sdk.api.client.parameter.ConnectionInformation;
+import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
+import io.hereabouts.bridge.publish.PublishRules;
+import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.security.Admission;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.session.ClientConnection;
+import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Joins the pipeline of a connection that HiveMQ has accepted to its session at the edge. Thread-safe. */
+final class SessionConnection implements ClientConnection, ClientPipeline.Listener {
+
+    /** What all connections of an edge use. */
+    record Shared(
+            EdgeRuntime runtime, Security security, Sessions sessions, Publishing publishing, Outboxes outboxes) {}
+
+    private final Shared edge;
+    private final Connection connection;
+    private final ClientPipeline pipeline;
+    private volatile @Nullable Request request;
+
+    SessionConnection(Shared edge, Connection connection, ConnectionInformation information) {
+        this.edge = edge;
+        this.connection = connection;
+        this.pipeline = ClientPipeline.of(
+                information,
+                this,
+                edge.runtime().clock(),
+                edge.runtime().config().timing().publishTimeout());
+    }
+
+    ClientPipeline pipeline() {
+        return pipeline;
+    }
+
+    @Override
+    public void authenticated(boolean sessionPresent, long sessionExpirySeconds) {
+        Optional<RefusedWill> denied = connection.will.taken().flatMap(this::authorize);
+        if (denied.isPresent()) {
+            refuse(denied.get().metricTag(), denied.get().code(), denied.get().reason());
+            return;
+        }
+        Optional<String> user = connection.admission().flatMap(Admission::user);
+        request = new Request(
+                connection.client,
+                connection.number,
+                connection.cleanStart,
+                sessionExpirySeconds,
+                edge.security().owner(user).orElse(null),
+                connection.acl().map(acl -> acl.digest(user)).orElse(""),
+                connection.will.taken().orElse(null),
+                sessionPresent);
+        edge.sessions().connect(this);
+    }
+
+    /** By another extension's permissions, which HiveMQ checks only for a will that it has itself. */
+    private Optional<RefusedWill> authorize(ClientWill will) {
+        Publication publication = will.publication();
+        return connection.mayPublish(publication.getTopic(), publication.getQos(), publication.getRetain())
+                ? Optional.empty()
+                : Optional.of(RefusedWill.of(PublishRules.notAuthorized(publication.getTopic(), will.entity())));
+    }
+
+    @Override
+    public void acknowledged(List<Acknowledgement> acknowledgements) {
+        if (request != null) {
+            edge.sessions().acknowledged(this, acknowledgements);
+        }
+    }
+
+    @Override
+    public void tooLarge(int qos) {
+        edge.outboxes()
+                .discarded(
+                        connection.client,
+                        qos,
+                        DropReason.PACKET_TOO_LARGE,
+                        "they exceed the client's Maximum Packet Size");
+    }
+
+    @Override
+    public void closed(boolean normal, long sessionExpirySeconds) {
+        connection.close();
+        if (request != null) {
+            edge.sessions().closed(this, normal, sessionExpirySeconds);
+        }
+    }
+
+    @Override
+    public Request request() {
+        return Objects.requireNonNull(request);
+    }
+
+    @Override
+    public void accept(boolean sessionPresent, ReceivedPublishes received) {
+        pipeline.accept(
+                sessionPresent,
+                new InboundPublishes(edge.runtime(), edge.security(), edge.publishing(), connection, received));
+    }
+
+    @Override
+    public void refuse(String tag, ReasonCode code, String reason) {
+        edge.runtime().metrics().refused("connect", tag);
+        if (code == ReasonCode.NOT_AUTHORIZED) {
+            connection.denied(edge.security().audit(), "connect", tag, reason);
+        }
+        pipeline.refuse(code, reason);
+    }
+
+    @Override
+    public void takenOver(ReasonCode code, String reason, boolean resumed) {
+        if (code == ReasonCode.NOT_AUTHORIZED) {
+            connection.denied(edge.security().audit(), "connection", "takeover", reason);
+        }
+        pipeline.endSession(code, reason, resumed && connection.hasDelayedPlainWill);
+    }
+
+    @Override
+    public void drain() {
+        pipeline.drain();
+    }
+
+    @Override
+    public int receiveMaximum() {
+        return pipeline.receiveMaximum();
+    }
+
+    @Override
+    public long maxPacketBytes() {
+        return connection.maxPacketBytes;
+    }
+
+    @Override
+    public void send(List<Outbound> packets, @Nullable Runnable written) {
+        pipeline.send(
+                packets, written == null ? null : () -> edge.runtime().loop().execute(written));
+    }
+
+    @Override
+    public void disconnect(ReasonCode code, String reason) {
+        pipeline.disconnect(code, reason);
+    }
+}

@@ -1,0 +1,163 @@
+package io.hereabouts.bridge.publish;
+
+import io.hereabouts.schemas.avro.ReceivedPublish;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The QoS 2 PUBLISH packets of a session that its client has not released yet (MQTT 5.0 §4.3.3).
+ *
+ * <p>A persistent session stores packet id and {@code publication-id} before the publication is written, and their
+ * removal before the PUBCOMP. An edge that stops or hands the session over also stores what Kafka has acknowledged.
+ * After a crash that is unknown, so a PUBLISH that comes again is written again, under the same {@code publication-id}.
+ * Messages that stay with the broker are remembered in memory only, since they need no Kafka. Thread-safe.
+ */
+public final class ReceivedPublishes {
+
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private static final class Entry {
+        /** Null for a message that stays with the broker. */
+        final @Nullable String publicationId;
+
+        /** Null if no write is known of. */
+        @Nullable
+        CompletableFuture<Void> written;
+
+        Entry(@Nullable String publicationId, @Nullable CompletableFuture<Void> written) {
+            this.publicationId = publicationId;
+            this.written = written;
+        }
+
+        boolean isWritten() {
+            return written != null && written.isDone() && !written.isCompletedExceptionally();
+        }
+    }
+
+    private final Executor whenStored;
+    private final Map<Integer, Entry> byPacketId = new LinkedHashMap<>(2);
+    private CompletableFuture<Void> lastRelease = DONE;
+    private boolean persistent;
+    private boolean frozen;
+    private int writing;
+
+    /**
+     * @param stored what {@link #toList} gave
+     * @param whenStored runs tasks in order, each when Kafka has the session as it was when the task was given
+     */
+    public ReceivedPublishes(List<ReceivedPublish> stored, Executor whenStored) {
+        this.whenStored = whenStored;
+        stored.forEach(each -> byPacketId.put(
+                each.getPacketId(), new Entry(each.getPublicationId(), each.getWritten() ? DONE : null)));
+    }
+
+    /** Sets whether the session outlives its connection. */
+    public synchronized void persistent(boolean is) {
+        persistent = is;
+    }
+
+    /** What the PUBREC of a PUBLISH waits for if that is a duplicate; empty if it is to be accepted. */
+    public synchronized Optional<CompletableFuture<Void>> duplicate(int packetId) {
+        return Optional.ofNullable(byPacketId.get(packetId))
+                .map(entry -> entry.written)
+                .filter(written -> !written.isCompletedExceptionally());
+    }
+
+    /** The broker takes the PUBLISH. */
+    public synchronized void acceptForBroker(int packetId) {
+        byPacketId.put(packetId, new Entry(null, DONE));
+    }
+
+    /**
+     * Writes a PUBLISH to Kafka; completes when Kafka has it.
+     *
+     * @param freshId its {@code publication-id}, unless it had one before
+     * @param write is given the id
+     */
+    public synchronized CompletableFuture<Void> accept(
+            int packetId, String freshId, Function<String, CompletableFuture<Void>> write) {
+        Entry before = byPacketId.get(packetId);
+        String id = before == null || before.publicationId == null ? freshId : before.publicationId;
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        byPacketId.put(packetId, new Entry(id, written));
+        if (persistent) {
+            whenStored.execute(() -> write(() -> write.apply(id), written));
+        } else {
+            write(() -> write.apply(id), written);
+        }
+        return written;
+    }
+
+    private synchronized void write(Supplier<CompletableFuture<Void>> write, CompletableFuture<Void> written) {
+        if (frozen) {
+            written.cancel(false);
+            return;
+        }
+        writing++;
+        var unused = write.get().whenComplete((done, failure) -> {
+            if (failure == null) {
+                written.complete(null);
+            } else {
+                written.completeExceptionally(failure);
+            }
+            finished();
+        });
+    }
+
+    private synchronized void finished() {
+        writing--;
+    }
+
+    /** Frees a packet id, at a PUBREL or a refusal; completes when the client may be told so. */
+    public synchronized CompletableFuture<Void> release(int packetId) {
+        Entry entry = byPacketId.remove(packetId);
+        if (entry == null) {
+            // it may be a PUBREL that is sent again
+            return lastRelease;
+        }
+        if (!persistent || entry.publicationId == null) {
+            return DONE;
+        }
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        lastRelease = stored;
+        whenStored.execute(() -> released(stored));
+        return stored;
+    }
+
+    private synchronized void released(CompletableFuture<Void> stored) {
+        if (frozen) {
+            stored.cancel(false);
+        } else {
+            stored.complete(null);
+        }
+    }
+
+    /** The session is going to another edge: nothing more is written or released. */
+    public synchronized void freeze() {
+        frozen = true;
+    }
+
+    /** Whether no write is under way. */
+    public synchronized boolean isSettled() {
+        return writing == 0;
+    }
+
+    /** What is to be stored. */
+    public synchronized List<ReceivedPublish> toList() {
+        List<ReceivedPublish> stored = new ArrayList<>();
+        byPacketId.forEach((packetId, entry) -> {
+            if (entry.publicationId != null) {
+                stored.add(new ReceivedPublish(packetId, entry.publicationId, entry.isWritten()));
+            }
+        });
+        return stored;
+    }
+}

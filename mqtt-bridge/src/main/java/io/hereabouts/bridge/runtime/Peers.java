@@ -1,0 +1,89 @@
+package io.hereabouts.bridge.runtime;
+
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.share.Rendezvous;
+import io.hereabouts.schemas.avro.EdgeCheckpoint;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Which edges are alive, judged by their checkpoints, which each writes every second. Silence is counted in this edge's
+ * own rounds as Kafka confirms them, so neither clocks nor an outage of Kafka make an edge look dead. Owned by the
+ * edge's thread.
+ */
+public final class Peers {
+
+    /** How often an edge writes a checkpoint at least. */
+    public static final Duration ROUND = Duration.ofSeconds(1);
+
+    private static final Duration UNRESPONSIVE = Duration.ofSeconds(3);
+
+    private final EdgeId self;
+    private final SessionRegistry registry;
+    private final Map<String, Long> heardIn = new HashMap<>();
+    private long round;
+
+    public Peers(EdgeId self, SessionRegistry registry) {
+        this.self = self;
+        this.registry = registry;
+    }
+
+    public EdgeId self() {
+        return self;
+    }
+
+    /** What the Kafka topic {@code sessions} says. */
+    public SessionRegistry registry() {
+        return registry;
+    }
+
+    /** The last checkpoint of an edge. */
+    public Optional<EdgeCheckpoint> checkpoint(String edge) {
+        return Optional.ofNullable(registry.checkpoints().get(edge)).map(SessionRegistry.Checkpoint::value);
+    }
+
+    /** A checkpoint of the edge was read. */
+    public void heard(String edge) {
+        heardIn.put(edge, round);
+    }
+
+    /** This edge has read the checkpoint that ends one of its rounds. */
+    public void nextRound() {
+        round++;
+        heardIn.keySet().retainAll(registry.checkpoints().keySet());
+    }
+
+    /** Whether another edge has written no checkpoint for so long, counted from this edge's start at most. */
+    public boolean isSilent(String edge, Duration time) {
+        return !edge.equals(self.value()) && round - heardIn.getOrDefault(edge, 0L) > time.dividedBy(ROUND);
+    }
+
+    /** Whether another edge has stopped in order, or {@link #isSilent}. */
+    public boolean isDown(String edge, Duration time) {
+        return isSilent(edge, time)
+                || (!edge.equals(self.value())
+                        && checkpoint(edge).map(EdgeCheckpoint::getStopped).orElse(false));
+    }
+
+    /** Whether an answer of the edge is worth waiting for. */
+    public boolean isResponsive(String edge) {
+        return !isDown(edge, UNRESPONSIVE);
+    }
+
+    /** Whether rendezvous hashing chooses this edge for a task, among itself and the responsive ones that can do it. */
+    public boolean isChosen(long task, Predicate<EdgeCheckpoint> can) {
+        List<String> edges = new ArrayList<>(List.of(self.value()));
+        registry.checkpoints().forEach((edge, checkpoint) -> {
+            if (isResponsive(edge) && can.test(checkpoint.value())) {
+                edges.add(edge);
+            }
+        });
+        return self.value().equals(Rendezvous.choose(edges, task, Rendezvous::hash, edge -> true));
+    }
+}

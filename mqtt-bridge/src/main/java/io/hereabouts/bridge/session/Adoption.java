@@ -1,0 +1,58 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.bridge.will.Wills;
+import io.hereabouts.model.share.Rendezvous;
+import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.kafka.StoredClaim;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Chooses the sessions of silent edges that this edge is to claim; rendezvous hashing shares them out. Their edge gets
+ * {@code adoptAfter} to return, since its messages without entity do not move; less if a will is due. Owned by the
+ * edge's thread.
+ */
+final class Adoption {
+
+    /** As long as routers take an edge for alive by default. */
+    private static final Duration WILL_SILENCE = Duration.ofSeconds(30);
+
+    private static final int MAX_PER_ROUND = 1_000;
+
+    /** All sessions are looked at so often in any case: a claim may be of an edge that has no checkpoint. */
+    private static final int ROUNDS_PER_SWEEP = 60;
+
+    private final EdgeContext edge;
+    private long rounds;
+
+    Adoption(EdgeContext edge) {
+        this.edge = edge;
+    }
+
+    /** The claims to be succeeded now. To be called once in a round; linear in the sessions while an edge is down. */
+    List<StoredClaim> due() {
+        Peers peers = edge.peers();
+        boolean allAlive = edge.registry().checkpoints().keySet().stream().allMatch(peers::isResponsive);
+        if (++rounds % ROUNDS_PER_SWEEP != 0 && allAlive) {
+            return List.of();
+        }
+        return edge.registry().clients().stream()
+                .flatMap(client -> edge.registry().owner(client).stream())
+                .filter(owner -> peers.isSilent(owner.edge(), edge.timing().adoptAfter())
+                        || (peers.isDown(owner.edge(), WILL_SILENCE) && hasDueWill(owner)))
+                .filter(owner -> peers.isChosen(Rendezvous.hash(owner.client()), any -> true))
+                .limit(MAX_PER_ROUND)
+                .toList();
+    }
+
+    private boolean hasDueWill(StoredClaim stored) {
+        return stored.hasCursor()
+                && ClientWill.decode(stored).stream().anyMatch(will -> {
+                    SessionCursor cursor = stored.cursor();
+                    return Wills.due(will, edge.disconnectedAt(stored, cursor), cursor.getExpiryInterval())
+                            <= edge.now();
+                });
+    }
+}

@@ -1,0 +1,52 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.delivery.Link;
+import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import org.jspecify.annotations.Nullable;
+
+/** A connection that has been authenticated and waits for its CONNACK, or has got it. Called on the edge's thread. */
+public interface ClientConnection extends Link {
+
+    /**
+     * What its CONNECT asks for.
+     *
+     * @param number of the connection, unique in this run of the edge
+     * @param user that the client id is to belong to; null: anybody may take it
+     * @param aclDigest of user and ACL: a session is resumed only with the same; empty without a security file
+     * @param will null if there is none, or the broker has it
+     * @param brokerHasSession whether the broker has resumed a session of its own
+     */
+    record Request(
+            String client,
+            long number,
+            boolean cleanStart,
+            long expirySeconds,
+            @Nullable String user,
+            String aclDigest,
+            @Nullable ClientWill will,
+            boolean brokerHasSession) {}
+
+    Request request();
+
+    /** Sends the CONNACK. */
+    void accept(boolean sessionPresent, ReceivedPublishes received);
+
+    /**
+     * Sends a CONNACK with an error.
+     *
+     * @param tag of the counter
+     */
+    void refuse(String tag, ReasonCode code, String reason);
+
+    /**
+     * Ends the connection and the broker's session, because another edge has the client id.
+     *
+     * @param resumed whether the session goes on there, so that a delayed will must not be published
+     */
+    void takenOver(ReasonCode code, String reason, boolean resumed);
+
+    /** Takes no more PUBLISH packets, and ends the connection once those before are acknowledged. */
+    void drain();
+}

@@ -1,0 +1,66 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionCodec;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.kafka.StoredClaim;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Keeps this edge's interests for sessions that have left it, for as long as they read its deliveries: until their
+ * owner has stored a cursor that names another edge, or has ended them. Owned by the edge's thread.
+ */
+final class HeldInterests {
+
+    private final EdgeContext edge;
+    private final Subscriptions subscriptions;
+    private final Map<String, List<Subscription>> byClient = new HashMap<>();
+
+    HeldInterests(EdgeContext edge, Subscriptions subscriptions) {
+        this.edge = edge;
+        this.subscriptions = subscriptions;
+    }
+
+    void hold(String client, List<Subscription> held) {
+        held.forEach(subscription -> subscriptions.acquire(subscription, edge.now()));
+        release(client);
+        byClient.put(client, held);
+        update(client);
+    }
+
+    /** Holds again what an earlier run of the edge held for a session that is not here. */
+    void restore(String client) {
+        edge.registry().claims(client).stream()
+                .filter(this::readsThisEdge)
+                .reduce((earlier, later) -> later)
+                .ifPresent(stored -> hold(client, SubscriptionCodec.decode(stored)));
+    }
+
+    /** The client's records in Kafka have changed. An owner deletes earlier claims once its cursor is stored. */
+    void update(String client) {
+        if (byClient.containsKey(client)) {
+            List<StoredClaim> claims = edge.registry().claims(client);
+            if (claims.isEmpty() || (claims.size() == 1 && !readsThisEdge(claims.get(0)))) {
+                release(client);
+            }
+        }
+    }
+
+    void release(String client) {
+        Objects.requireNonNullElse(byClient.remove(client), List.<Subscription>of())
+                .forEach(subscriptions::release);
+    }
+
+    boolean isEmpty() {
+        return byClient.isEmpty();
+    }
+
+    private boolean readsThisEdge(StoredClaim stored) {
+        StoredQueue queue = stored.hasCursor() ? stored.cursor().getQueue() : null;
+        return queue != null && queue.getEdge().equals(edge.id());
+    }
+}

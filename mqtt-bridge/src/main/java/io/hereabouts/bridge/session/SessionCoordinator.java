@@ -1,0 +1,316 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.bridge.will.Wills;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.kafka.StoredClaim;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The sessions of one edge as a state machine: connections, records of the Kafka topic {@code sessions} and time go in;
+ * packets, records and calls of the broker come out. Has no I/O, so that a simulation runs the same code as an edge.
+ * Owned by the edge's thread.
+ */
+final class SessionCoordinator implements SessionWriter.Owner, SubscriptionService.Storage {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionCoordinator.class);
+
+    /** The edge deletes deliveries that nobody needed this many rounds ago and nobody needs now. */
+    private static final int ROUNDS_PER_DELETION = 60;
+
+    private record Waiter(long deadline, CompletableFuture<Void> stored) {}
+
+    final Map<String, OwnClaim> claims = new LinkedHashMap<>();
+    final SessionWriter writer;
+    final SessionStates states;
+    final HandOver handOver;
+
+    private final EdgeContext edge;
+    private final SessionFeatures features;
+    private final BooleanSupplier kafkaDown;
+    private final Connects connects;
+    private final Adoption adoption;
+    private final Deque<Waiter> waiters = new ArrayDeque<>();
+    private long rounds;
+    private long neededBefore;
+    private boolean draining;
+
+    SessionCoordinator(
+            EdgeContext edge, SessionFeatures features, SessionLog log, Broker broker, BooleanSupplier kafkaDown) {
+        Wills wills = new Wills(features.wills(), edge.metrics(), this::changed);
+        SessionEncoder encoder =
+                new SessionEncoder(features.subscriptions().table(), features.deliveries(), wills, edge.registry());
+        this.edge = edge;
+        this.features = features;
+        this.kafkaDown = kafkaDown;
+        this.writer = new SessionWriter(edge, log, encoder, features.deliveries(), features.shared(), this);
+        this.states = new SessionStates(edge, features, wills, writer);
+        this.handOver = new HandOver(edge, claims, states, writer, broker);
+        this.connects = new Connects(edge, this, features.subscriptions(), broker, kafkaDown);
+        this.adoption = new Adoption(edge);
+    }
+
+    /** Restores the sessions of an earlier run. To be called first, when the registry has all that Kafka had. */
+    void recover() {
+        for (String client : List.copyOf(edge.registry().clients())) {
+            handOver.recover(client);
+            advance(client);
+        }
+        writer.schedule();
+    }
+
+    /** The next record of the Kafka topic. */
+    void read(ConsumerRecord<byte[], byte[]> record) {
+        SessionKey key = edge.registry().apply(record).orElse(null);
+        if (key == null) {
+            return;
+        }
+        if (key.isCheckpoint()) {
+            edge.peers().heard(key.claim());
+            if (key.claim().equals(edge.id())) {
+                writer.confirmed(edge.peers().checkpoint(edge.id()).orElse(null));
+            }
+            return;
+        }
+        if (record.value() != null
+                && edge.registry()
+                        .find(key.client(), key.claim())
+                        .filter(StoredClaim::isOrphan)
+                        .isPresent()) {
+            writer.delete(key);
+        }
+        advance(key.client());
+        states.held.update(key.client());
+    }
+
+    void advance(String client) {
+        handOver.advance(client);
+        connects.advance(client);
+        if (connects.of(client).isEmpty()) {
+            handOver.dropIfUnused(client);
+        }
+    }
+
+    private void changed(String client) {
+        Optional.ofNullable(claims.get(client)).ifPresent(writer::changed);
+        advance(client);
+    }
+
+    /** Whether the client id belongs to another user than this one; null stands for anybody. */
+    boolean belongsToAnother(String client, @Nullable String user) {
+        OwnClaim own = claims.get(client);
+        if (own != null && own.session != null) {
+            return !own.session.isExpired(edge.now()) && SessionRegistry.areDifferentUsers(own.claim.getUser(), user);
+        }
+        // a claim of this edge without a session is about to be deleted, or is decided when it is read
+        return edge.registry()
+                .owner(client)
+                .filter(owner -> !owner.edge().equals(edge.id()))
+                .filter(owner -> SessionRegistry.areDifferentUsers(owner.claim().getUser(), user))
+                .isPresent();
+    }
+
+    /** A connection has been authenticated. */
+    void connect(ClientConnection connection) {
+        String client = connection.request().client();
+        // the broker has ended it
+        connectionOf(client)
+                .ifPresent(before -> close(before, false, before.request().expirySeconds()));
+        if (draining) {
+            refuseWhileDraining(connection);
+        } else {
+            connects.add(connection);
+        }
+        advance(client);
+    }
+
+    private static void refuseWhileDraining(ClientConnection connection) {
+        connection.refuse("stopping", ReasonCode.SERVER_UNAVAILABLE, "the edge is stopping, connect to another");
+    }
+
+    /**
+     * A connection has ended.
+     *
+     * @param normal whether by a DISCONNECT with reason 0x00
+     * @param expirySeconds how long its session lasts from now on
+     */
+    void closed(ClientConnection connection, boolean normal, long expirySeconds) {
+        close(connection, normal, expirySeconds);
+        advance(connection.request().client());
+    }
+
+    private void close(ClientConnection connection, boolean normal, long expirySeconds) {
+        String client = connection.request().client();
+        if (connects.of(client).equals(Optional.of(connection))) {
+            connects.remove(client);
+        }
+        OwnClaim own = claims.get(client);
+        if (own != null && own.session != null && connection.equals(own.session.connection)) {
+            states.detach(own, own.session, normal, expirySeconds);
+        }
+    }
+
+    private Optional<Session> session(String client) {
+        return Optional.ofNullable(claims.get(client)).map(own -> own.session);
+    }
+
+    private Optional<ClientConnection> connectionOf(String client) {
+        return connects.of(client).or(() -> session(client).map(session -> session.connection));
+    }
+
+    void acknowledged(ClientConnection connection, List<Acknowledgement> acknowledgements) {
+        session(connection.request().client())
+                .ifPresent(session -> session.outbox.acknowledged(connection, acknowledgements, edge.now()));
+    }
+
+    @Override
+    public boolean isCurrent(String client, long connection) {
+        return features.table().isCurrent(client, connection);
+    }
+
+    @Override
+    public CompletableFuture<Void> store(String client) {
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        OwnClaim own = claims.get(client);
+        if (own != null) {
+            writer.whenStored(own, () -> stored.complete(null));
+        }
+        if (own == null || kafkaDown.getAsBoolean()) {
+            stored.complete(null);
+        } else {
+            waiters.add(new Waiter(edge.now() + Connects.OPTIONAL_MILLIS, stored));
+        }
+        return stored;
+    }
+
+    /** To be called every {@link EdgeRuntime#TICK}. */
+    void tick() {
+        long now = edge.now();
+        while (!waiters.isEmpty() && waiters.element().deadline() <= now) {
+            waiters.remove().stored().complete(null);
+        }
+        states.wills.tick(now);
+        handOver.waiting().forEach(this::advance);
+        interestsChanged();
+    }
+
+    /** Interests may have become active. */
+    void interestsChanged() {
+        connects.clients().forEach(this::advance);
+        features.deliveries().catchUp();
+    }
+
+    /** To be called every {@link Peers#ROUND}. */
+    void endRound() {
+        long now = edge.now();
+        for (OwnClaim own : claims.values().stream()
+                .filter(own ->
+                        own.phase != OwnClaim.Phase.RELEASING && own.session != null && own.session.isExpired(now))
+                .toList()) {
+            edge.metrics().session("expired");
+            states.end(own);
+            advance(own.client);
+        }
+        writer.endRound();
+    }
+
+    @Override
+    public void roundEnded() {
+        edge.peers().nextRound();
+        if (draining) {
+            return;
+        }
+        for (StoredClaim silent : adoption.due()) {
+            if (!claims.containsKey(silent.client())) {
+                handOver.claim(silent.client(), silent.claim().getUser(), false, silent.id());
+            }
+        }
+        if (++rounds % ROUNDS_PER_DELETION == 0) {
+            DeliveryLog logs = features.deliveries().logs();
+            EdgeId self = edge.peers().self();
+            long needed = Math.min(
+                    writer.lowestNeeded(),
+                    edge.registry().lowestNeeded(logs.of(self).topic()).orElse(Long.MAX_VALUE));
+            logs.deleteBefore(self, Math.min(needed, neededBefore));
+            neededBefore = needed;
+        }
+    }
+
+    @Override
+    public Map<String, OwnClaim> claims() {
+        return claims;
+    }
+
+    @Override
+    public void tooLarge(OwnClaim own) {
+        Session session = own.session;
+        if (session == null) {
+            return;
+        }
+        LOG.warn("Ending the session of client {}: its neighborhood-ids take too much space in Kafka", own.client);
+        edge.metrics().refused("connection", "too_large");
+        if (session.connection != null) {
+            connects.remove(own.client);
+            session.connection.disconnect(ReasonCode.QUOTA_EXCEEDED, "the session is too large to be stored");
+            states.detach(own, session, false, 0);
+        }
+        states.end(own);
+        advance(own.client);
+    }
+
+    @Override
+    public boolean isVacant() {
+        return claims.isEmpty() && states.held.isEmpty();
+    }
+
+    /** Accepts no more connections, and ends those that there are once their PUBLISH packets are acknowledged. */
+    void drain() {
+        draining = true;
+        for (String client : connects.clients()) {
+            ClientConnection connection = connects.of(client).orElseThrow();
+            refuseWhileDraining(connection);
+            closed(connection, false, connection.request().expirySeconds());
+        }
+        connections().forEach(ClientConnection::drain);
+    }
+
+    /** Takes the connections that are still open for lost. */
+    void closeAll() {
+        connections()
+                .forEach(connection ->
+                        closed(connection, false, connection.request().expirySeconds()));
+    }
+
+    private List<ClientConnection> connections() {
+        return claims.values().stream()
+                .flatMap(own -> Stream.ofNullable(own.session == null ? null : own.session.connection))
+                .toList();
+    }
+
+    /** Whether all connections have ended, and nothing of theirs is on its way to Kafka. */
+    boolean isDrained() {
+        return connections().isEmpty()
+                && !features.deliveries().outboxes().isReassigning()
+                && !states.wills.isPublishing()
+                && claims.values().stream()
+                        .allMatch(own ->
+                                states.isSettled(own) && (own.session != null || own.phase == OwnClaim.Phase.OWNED));
+    }
+}

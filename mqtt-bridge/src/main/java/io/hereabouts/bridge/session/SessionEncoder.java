@@ -1,0 +1,142 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.StoredOutbox;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionCodec;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.bridge.will.Wills;
+import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.kafka.StoredClaim;
+import io.hereabouts.schemas.record.Framing;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the session under a claim into the records by which Kafka's differs from it. Owned by the edge's thread. */
+final class SessionEncoder {
+
+    private final SubscriptionTable subscriptions;
+    private final DeliveryDispatcher deliveries;
+    private final Wills wills;
+    private final SessionRegistry registry;
+
+    SessionEncoder(
+            SubscriptionTable subscriptions, DeliveryDispatcher deliveries, Wills wills, SessionRegistry registry) {
+        this.subscriptions = subscriptions;
+        this.deliveries = deliveries;
+        this.wills = wills;
+        this.registry = registry;
+    }
+
+    /** Takes note of what an earlier run of the edge has written under the claim. */
+    static void written(OwnClaim own, StoredClaim stored) {
+        WrittenSession written = own.written;
+        written.claim = stored.claim();
+        written.hasCursor = stored.hasCursor();
+        written.hasQueue = stored.hasCursor() && stored.cursor().getQueue() != null;
+        for (SessionKey key : stored.keys()) {
+            byte[] value = stored.part(key.part());
+            if (value != null && !key.part().equals(SessionKey.CURSOR)) {
+                written.parts.put(key.part(), value);
+            }
+        }
+    }
+
+    /**
+     * Adds the records, in an order of which each prefix leaves a whole session: new parts, the cursor, then deletions.
+     * A session without a cursor is not restored; it has its subscriptions in Kafka for diagnostics only.
+     *
+     * @param lagging see {@link StoredOutbox#of}
+     */
+    void encode(OwnClaim own, boolean lagging, long now, List<SessionLog.Entry> out) {
+        WrittenSession written = own.written;
+        if (!own.claim.equals(written.claim)) {
+            written.claim = own.claim;
+            out.add(new SessionLog.Entry(own.key(SessionKey.CLAIM), Framing.encode(own.claim)));
+        }
+        if (written.ended) {
+            written.ended = false;
+            encode(own, null, lagging, now, out);
+        }
+        encode(own, own.session, lagging, now, out);
+        if (own.phase == OwnClaim.Phase.OWNED && !written.isSole) {
+            written.isSole = true;
+            deleteEarlier(own, out);
+        }
+    }
+
+    private void encode(
+            OwnClaim own, @Nullable Session session, boolean lagging, long now, List<SessionLog.Entry> out) {
+        WrittenSession written = own.written;
+        Map<String, Object> parts = new LinkedHashMap<>();
+        wills.of(own.client).forEach(will -> parts.put(will.part(), will));
+        // while it catches up, its cursor keeps the interests of its old edge
+        written.hasQueue = session != null && (session.isPersistent() || session.outbox.isCatchingUp());
+        boolean hasCursor = written.hasQueue || !parts.isEmpty();
+        StoredQueue queue = null;
+        if (session != null) {
+            subscriptions.ofClient(own.client).forEach(each -> parts.put(SubscriptionCodec.part(each), each));
+        }
+        if (session != null && written.hasQueue) {
+            StoredOutbox outbox = deliveries.encode(session.outbox, lagging);
+            outbox.pages().forEach((number, page) -> parts.put(SessionKey.PAGE_PREFIX + number, page));
+            queue = outbox.queue();
+            written.lagging = lagging;
+            written.listsCopies = !session.outbox.isEmpty();
+            written.offset = deliveries.position().offset();
+            written.at = now;
+        }
+        parts.forEach((part, value) -> {
+            Object before = written.parts.put(part, value);
+            if (before instanceof byte[] bytes ? !Arrays.equals(bytes, bytes(value)) : !value.equals(before)) {
+                out.add(new SessionLog.Entry(own.key(part), bytes(value)));
+            }
+        });
+        if (hasCursor || written.hasCursor) {
+            out.add(new SessionLog.Entry(
+                    own.key(SessionKey.CURSOR), hasCursor ? Framing.encode(cursor(own, session, queue)) : null));
+        }
+        written.hasCursor = hasCursor;
+        for (String part : List.copyOf(written.parts.keySet())) {
+            if (!parts.containsKey(part)) {
+                written.parts.remove(part);
+                out.add(new SessionLog.Entry(own.key(part), null));
+            }
+        }
+    }
+
+    private static SessionCursor cursor(OwnClaim own, @Nullable Session session, @Nullable StoredQueue queue) {
+        boolean released = own.phase == OwnClaim.Phase.GONE;
+        if (session == null) {
+            return new SessionCursor(0L, 0L, "", released, List.of(), null);
+        }
+        Long disconnectedAt = session.connection == null ? session.disconnectedAt : null;
+        return new SessionCursor(
+                session.expirySeconds, disconnectedAt, session.aclDigest, released, session.received.toList(), queue);
+    }
+
+    private static byte[] bytes(Object part) {
+        if (part instanceof Subscription subscription) {
+            return SubscriptionCodec.encode(subscription);
+        }
+        return part instanceof ClientWill will ? will.encode() : (byte[]) part;
+    }
+
+    /** Void claims go first: they would become valid without the claim that they lost to. */
+    private void deleteEarlier(OwnClaim own, List<SessionLog.Entry> out) {
+        List<StoredClaim> valid = registry.claims(own.client);
+        registry.records(own.client).stream()
+                .takeWhile(claim -> !claim.id().equals(own.id))
+                .sorted(Comparator.comparing(valid::contains))
+                .flatMap(claim -> claim.keys().stream())
+                .forEach(key -> out.add(new SessionLog.Entry(key, null)));
+    }
+}

@@ -1,0 +1,16 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.schemas.kafka.SessionKey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Writes to the Kafka topic {@code sessions}. */
+interface SessionLog {
+
+    /** @param value null deletes the key */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Entry(SessionKey key, byte @Nullable [] value) {}
+
+    /** Appends in order, after all earlier entries, however long that takes; a crash may leave any prefix. */
+    void append(List<Entry> entries);
+}

@@ -1,0 +1,207 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.LogPosition;
+import io.hereabouts.bridge.delivery.Outbox;
+import io.hereabouts.bridge.delivery.StoredOutbox;
+import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.runtime.SessionListener;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.SubscriptionCodec;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.bridge.will.Wills;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.ReceivedPublish;
+import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.StoredClaim;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Begins, restores and ends the sessions under this edge's claims, in all features that keep something of them. Has no
+ * I/O. Owned by the edge's thread.
+ */
+final class SessionStates {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionStates.class);
+
+    final Wills wills;
+    final HeldInterests held;
+
+    private final EdgeContext edge;
+    private final SessionTable table;
+    private final Subscriptions subscriptions;
+    private final DeliveryDispatcher deliveries;
+    private final List<SessionListener> listeners;
+    private final SessionWriter writer;
+
+    SessionStates(EdgeContext edge, SessionFeatures features, Wills wills, SessionWriter writer) {
+        this.edge = edge;
+        this.table = features.table();
+        this.subscriptions = features.subscriptions();
+        this.deliveries = features.deliveries();
+        this.listeners = features.listeners();
+        this.wills = wills;
+        this.writer = writer;
+        this.held = new HeldInterests(edge, subscriptions);
+    }
+
+    /** Begins a new session. */
+    Session begin(OwnClaim own, String aclDigest) {
+        return open(own, deliveries.open(own.client), List.of(), aclDigest);
+    }
+
+    private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received, String aclDigest) {
+        Executor whenStored = task -> edge.loop().execute(() -> writer.whenStored(own, task));
+        Session session = new Session(outbox, new ReceivedPublishes(received, whenStored), aclDigest);
+        own.session = session;
+        return session;
+    }
+
+    /**
+     * Takes over a stored session.
+     *
+     * @param resumable false to end it, as is one that has expired
+     */
+    void restore(OwnClaim own, StoredClaim stored, boolean resumable) {
+        SessionCursor cursor = stored.cursor();
+        long now = edge.now();
+        long disconnectedAt = edge.disconnectedAt(stored, cursor);
+        Outbox outbox = decode(stored, cursor.getQueue());
+        boolean resumes =
+                resumable && outbox != null && !Session.isExpired(disconnectedAt, cursor.getExpiryInterval(), now);
+        for (ClientWill will : ClientWill.decode(stored)) {
+            wills.restore(own.client, will, disconnectedAt, resumes ? cursor.getExpiryInterval() : 0, now);
+        }
+        if (outbox != null && resumes) {
+            Session session = open(own, outbox, cursor.getReceived(), cursor.getAclDigest());
+            session.expirySeconds = cursor.getExpiryInterval();
+            session.disconnectedAt = disconnectedAt;
+            session.restored = true;
+            session.movedHere = !stored.id().equals(own.id);
+            SubscriptionCodec.decode(stored).forEach(subscription -> subscriptions.restore(subscription, now));
+            deliveries.resume(outbox);
+            listeners.forEach(listener -> listener.restored(own.client));
+        } else if (outbox != null) {
+            deliveries.end(outbox);
+        }
+    }
+
+    private @Nullable Outbox decode(StoredClaim stored, @Nullable StoredQueue queue) {
+        if (queue == null) {
+            return null;
+        }
+        Map<Long, byte[]> pages = new HashMap<>();
+        for (long number = queue.getFirstPage(); number < queue.getFirstPage() + queue.getPages(); number++) {
+            byte[] page = stored.part(SessionKey.PAGE_PREFIX + number);
+            if (page != null) {
+                pages.put(number, page);
+            }
+        }
+        try {
+            LogPosition acknowledged = edge.peers()
+                    .checkpoint(stored.edge())
+                    .map(last -> LogPosition.acknowledged(EdgeId.of(stored.edge()), last))
+                    .orElse(null);
+            return deliveries.decode(stored.client(), new StoredOutbox(queue, pages), acknowledged);
+        } catch (UndecodableException | IllegalArgumentException e) {
+            LOG.warn("Ending the session of client {}, which cannot be read: {}", stored.client(), e.getMessage());
+            return null;
+        }
+    }
+
+    /** A connection takes the session; its CONNACK follows with {@link #online}. */
+    void attach(OwnClaim own, Session session, ClientConnection connection) {
+        ClientConnection.Request request = connection.request();
+        session.connection = connection;
+        session.expirySeconds = request.expirySeconds();
+        session.received.persistent(session.isPersistent());
+        wills.connected(own.client, request.will(), edge.now());
+        writer.changed(own);
+    }
+
+    /** Sends the CONNACK, and then what waits. */
+    void online(OwnClaim own, Session session, ClientConnection connection, boolean sessionPresent) {
+        boolean restored = session.restored;
+        session.online = true;
+        session.isKnownToBroker = true;
+        session.restored = false;
+        session.movedHere = false;
+        table.connect(own.client, connection.request().number());
+        connection.accept(sessionPresent, session.received);
+        session.outbox.connected(
+                connection, session.isPersistent() ? task -> writer.whenStored(own, task) : null, edge.now());
+        listeners.forEach(listener -> listener.connected(own.client, restored));
+    }
+
+    /**
+     * The session's connection has ended; so does a session that does not outlive it.
+     *
+     * @param normal whether by a DISCONNECT with reason 0x00
+     */
+    void detach(OwnClaim own, Session session, boolean normal, long expirySeconds) {
+        if (!session.online) {
+            wills.refused(own.client);
+        } else if (normal) {
+            wills.disconnected(own.client);
+        } else {
+            wills.lost(own.client, expirySeconds, edge.now());
+        }
+        session.connection = null;
+        session.online = false;
+        session.disconnectedAt = edge.now();
+        session.expirySeconds = expirySeconds;
+        table.disconnect(own.client);
+        subscriptions.abortAllOf(own.client);
+        session.outbox.disconnected();
+        listeners.forEach(listener -> listener.offline(own.client));
+        if (!session.isPersistent()) {
+            end(own);
+        }
+        writer.changed(own);
+    }
+
+    /** Ends the session, if there is one; it has no connection. */
+    void end(OwnClaim own) {
+        Session session = own.session;
+        if (session != null) {
+            own.written.ended = true;
+            wills.sessionEnded(own.client);
+            // subscriptions first, so that what a member of a group leaves goes to another member
+            remove(own);
+            deliveries.end(session.outbox);
+            writer.changed(own);
+        }
+    }
+
+    /** Forgets a session that goes on at another edge, but holds its interests. */
+    void handOver(OwnClaim own) {
+        Session session = own.session;
+        wills.forget(own.client);
+        if (session != null) {
+            held.hold(own.client, subscriptions.table().ofClient(own.client));
+            remove(own);
+            deliveries.remove(session.outbox);
+        }
+    }
+
+    private void remove(OwnClaim own) {
+        own.session = null;
+        subscriptions.removeClient(own.client);
+        listeners.forEach(listener -> listener.removed(own.client));
+    }
+
+    /** Whether nothing that the client has published, its will included, is on its way to Kafka. */
+    boolean isSettled(OwnClaim own) {
+        return !wills.isPublishing(own.client) && (own.session == null || own.session.received.isSettled());
+    }
+}

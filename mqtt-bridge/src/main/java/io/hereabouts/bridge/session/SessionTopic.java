@@ -1,0 +1,108 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.delivery.LogPosition;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.kafka.TopicReader;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The edge's reader and writer of the Kafka topic {@code sessions}. Writes never time out, and wait for the producer's
+ * buffer on a thread of their own, so that none overtakes another. Thread-safe.
+ */
+public final class SessionTopic {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionTopic.class);
+
+    private final EdgeRuntime runtime;
+    private final TopicReader reader;
+    private final Peers peers;
+
+    /**
+     * Reads the topic to its end. To be called with the edge's lease.
+     *
+     * @throws KafkaException if Kafka is unavailable
+     */
+    public SessionTopic(EdgeRuntime runtime) {
+        SessionRegistry registry = new SessionRegistry();
+        this.runtime = runtime;
+        this.reader =
+                runtime.reader("sessions").assign(runtime.config().topics().sessions());
+        this.peers = new Peers(runtime.config().edge(), registry);
+        reader.readToEnd(registry::apply);
+    }
+
+    /** What it has read; for the edge's thread once the topic is followed. */
+    public Peers peers() {
+        return peers;
+    }
+
+    /** Where the last run of this edge has left its deliveries. */
+    public Optional<LogPosition> checkpoint() {
+        return peers.checkpoint(peers.self().value()).map(last -> LogPosition.read(peers.self(), last));
+    }
+
+    /** Passes each further record on, on the edge's thread. */
+    void follow(Consumer<ConsumerRecord<byte[], byte[]>> each) {
+        runtime.follow(new TopicFollower(reader, () -> {
+            List<ConsumerRecord<byte[], byte[]>> records = reader.poll();
+            if (!records.isEmpty()) {
+                // a task each, so that an error in one loses no other
+                records.forEach(record -> runtime.loop().execute(() -> each.accept(record)));
+                runtime.loop().submit(() -> true).join();
+            }
+        }));
+    }
+
+    SessionLog openWriter() {
+        Map<String, Object> settings = runtime.config().kafka().producer(runtime.clientId("commits"));
+        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
+        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, Integer.MAX_VALUE);
+        KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings);
+        ExecutorService thread =
+                Executors.newSingleThreadExecutor(task -> EdgeLoop.daemon(task, runtime.clientId("commits")));
+        runtime.own(() -> {
+            thread.shutdownNow();
+            producer.close(Duration.ZERO);
+        });
+        return entries -> thread.execute(() -> {
+            try {
+                for (SessionLog.Entry entry : entries) {
+                    var record = new ProducerRecord<>(
+                            runtime.config().topics().sessions(), 0, entry.key().bytes(), entry.value());
+                    var unused = producer.send(record, (metadata, failure) -> failed(failure, producer, thread));
+                }
+            } catch (KafkaException | IllegalStateException e) {
+                failed(e, producer, thread);
+            }
+        });
+    }
+
+    /** Later records must not be taken for a whole commit. */
+    private void failed(@Nullable Exception failure, KafkaProducer<?, ?> producer, ExecutorService thread) {
+        if (failure != null && !thread.isShutdown() && !runtime.isFenced()) {
+            String reason = "Kafka has refused a record of topic "
+                    + runtime.config().topics().sessions() + ": " + failure;
+            LOG.error("{}; stopping this edge", reason);
+            runtime.fence(reason);
+            producer.close(Duration.ZERO);
+        }
+    }
+}

@@ -1,0 +1,319 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.LogPosition;
+import io.hereabouts.bridge.delivery.Outbox;
+import io.hereabouts.bridge.shared.SharedSubscriptions;
+import io.hereabouts.schemas.avro.EdgeCheckpoint;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores an edge's sessions by group commit. A commit is the records of all sessions that have changed, then the edge's
+ * checkpoint. It is complete when the edge has read that checkpoint back, and with it every claim before it: so a
+ * zombie never acts on a write that its successor has not seen.
+ *
+ * <p>A client that keeps up costs no writes. Each round of a second ends with a checkpoint at the place where it began,
+ * and only sessions that still have a copy from before that get a cursor first. Has no I/O. Owned by the edge's thread.
+ */
+final class SessionWriter {
+
+    private static final long MAX_COMMIT_BYTES = 8L << 20;
+
+    /** A lagging session is written again, at a bounded rate, so that whoever restores it has little to read. */
+    private static final long REFRESH_RECORDS = 100_000;
+
+    private static final long REFRESH_MILLIS = 600_000;
+    private static final int REFRESHES_PER_ROUND = 1_000;
+
+    /** What it reports to and asks of the edge. */
+    interface Owner {
+        Map<String, OwnClaim> claims();
+
+        /** A record of the session exceeds what Kafka takes; nothing of this write was sent. */
+        void tooLarge(OwnClaim own);
+
+        /** Whether no session depends on the edge. */
+        boolean isVacant();
+
+        /** Kafka has the checkpoint that ends a round. */
+        void roundEnded();
+    }
+
+    private final EdgeContext edge;
+    private final SessionLog log;
+    private final SessionEncoder encoder;
+    private final DeliveryDispatcher deliveries;
+    private final SharedSubscriptions shared;
+    private final Owner owner;
+    private final Set<OwnClaim> dirty = new LinkedHashSet<>();
+    private List<SessionLog.Entry> entries = new ArrayList<>();
+    private List<Runnable> waiters = new ArrayList<>();
+    private long bytes;
+
+    /** What waits for the commit that is under way; null if there is none. */
+    private @Nullable List<Runnable> committing;
+
+    private LogPosition roundBegin;
+    private LogPosition acknowledged;
+    private LogPosition read;
+    private long commit;
+    private boolean scheduled;
+    private boolean roundOver;
+    private @Nullable CompletableFuture<Void> stopping;
+    private boolean closed;
+
+    SessionWriter(
+            EdgeContext edge,
+            SessionLog log,
+            SessionEncoder encoder,
+            DeliveryDispatcher deliveries,
+            SharedSubscriptions shared,
+            Owner owner) {
+        this.edge = edge;
+        this.log = log;
+        this.encoder = encoder;
+        this.deliveries = deliveries;
+        this.shared = shared;
+        this.owner = owner;
+        this.read = deliveries.position();
+        this.roundBegin = read;
+        this.acknowledged = edge.peers()
+                .checkpoint(edge.id())
+                .map(last -> LogPosition.acknowledged(read.edge(), last))
+                .orElse(read);
+    }
+
+    /** The claim or its session is to be written with the next commit. */
+    void changed(OwnClaim own) {
+        if (own.phase != OwnClaim.Phase.GONE) {
+            dirty.add(own);
+            schedule();
+        }
+    }
+
+    /** See {@link Outbox.Storage}. */
+    void whenStored(OwnClaim own, Runnable task) {
+        if (own.phase == OwnClaim.Phase.GONE) {
+            edge.loop().execute(task);
+        } else {
+            own.written.waiters.add(task);
+            changed(own);
+        }
+    }
+
+    /** Writes the session a last time, for the edge that takes it over. */
+    void release(OwnClaim own) {
+        own.phase = OwnClaim.Phase.GONE;
+        write(own, true);
+        forget(own);
+    }
+
+    /** Deletes a claim whose session has ended. */
+    void delete(OwnClaim own) {
+        if (own.written.claim != null) {
+            write(own, true);
+            delete(own.key(SessionKey.CLAIM));
+        }
+        forget(own);
+    }
+
+    void delete(SessionKey key) {
+        entries.add(new SessionLog.Entry(key, null));
+        schedule();
+    }
+
+    /** Writes nothing more under the claim. */
+    void forget(OwnClaim own) {
+        own.phase = OwnClaim.Phase.GONE;
+        dirty.remove(own);
+        waiters.addAll(own.written.waiters);
+        own.written.waiters.clear();
+        schedule();
+    }
+
+    /** To be called every {@link Peers#ROUND}. */
+    void endRound() {
+        roundOver = true;
+        schedule();
+    }
+
+    /**
+     * Writes all that is left, and a last checkpoint; deletes the checkpoint instead if the edge is vacant.
+     *
+     * @return completes when Kafka has that
+     */
+    CompletableFuture<Void> stop() {
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        stopping = stopped;
+        beginRound();
+        for (OwnClaim own : owner.claims().values()) {
+            if (own.session != null && !own.session.received.toList().isEmpty()) {
+                dirty.add(own);
+            }
+        }
+        schedule();
+        return stopped;
+    }
+
+    /** Writes nothing more: another process has the edge's id. */
+    void abandon() {
+        closed = true;
+    }
+
+    /** Before this offset the edge needs its deliveries only for what lagging cursors say. */
+    long lowestNeeded() {
+        return Math.min(acknowledged.offset(), read.offset());
+    }
+
+    /** The edge's checkpoint was read, or found deleted. */
+    void confirmed(@Nullable EdgeCheckpoint checkpoint) {
+        boolean isOwn = checkpoint == null
+                ? closed
+                : checkpoint.getRun().equals(edge.run()) && checkpoint.getCommit() == commit;
+        List<Runnable> done = committing;
+        if (isOwn && done != null) {
+            committing = null;
+            done.forEach(Runnable::run);
+            deliveries.outboxes().flush();
+            if (roundOver || !dirty.isEmpty() || !entries.isEmpty() || !waiters.isEmpty() || stopping != null) {
+                schedule();
+            }
+        }
+    }
+
+    /** After the tasks that wait now, so that one commit serves them all. */
+    void schedule() {
+        if (!scheduled && committing == null) {
+            scheduled = true;
+            edge.loop().execute(() -> {
+                scheduled = false;
+                commit();
+            });
+        }
+    }
+
+    private void commit() {
+        if (closed || committing != null) {
+            return;
+        }
+        boolean endsRound = roundOver || stopping != null;
+        if (endsRound) {
+            selectForRound();
+        }
+        for (String client : deliveries.outboxes().takeUnlisted()) {
+            OwnClaim own = owner.claims().get(client);
+            if (own != null && own.written.hasQueue && own.session != null && !own.session.outbox.isEmpty()) {
+                dirty.add(own);
+            }
+        }
+        while (!dirty.isEmpty() && bytes < MAX_COMMIT_BYTES) {
+            OwnClaim own = dirty.iterator().next();
+            dirty.remove(own);
+            write(own, own.session != null && own.session.outbox.isLagging());
+        }
+        boolean isComplete = dirty.isEmpty();
+        if (isComplete) {
+            advance(endsRound);
+        }
+        if (endsRound) {
+            roundOver = false;
+            beginRound();
+            waiters.add(owner::roundEnded);
+        }
+        CompletableFuture<Void> stopped = isComplete ? stopping : null;
+        if (stopped != null) {
+            closed = true;
+            waiters.add(() -> stopped.complete(null));
+        }
+        entries.add(new SessionLog.Entry(
+                SessionKey.checkpoint(edge.id()), closed && owner.isVacant() ? null : Framing.encode(checkpoint())));
+        log.append(entries);
+        committing = waiters;
+        entries = new ArrayList<>();
+        waiters = new ArrayList<>();
+        bytes = 0;
+    }
+
+    private void beginRound() {
+        roundBegin = deliveries.position();
+        deliveries.outboxes().nextRound();
+    }
+
+    private void advance(boolean endsRound) {
+        if (endsRound) {
+            acknowledged = roundBegin;
+        }
+        for (LogPosition candidate : List.of(roundBegin, deliveries.position())) {
+            if (candidate.offset() <= shared.lowestRerouting()) {
+                read = candidate;
+            }
+        }
+    }
+
+    private void selectForRound() {
+        long now = edge.clock().millis();
+        long consumed = deliveries.position().offset();
+        List<OwnClaim> stale = new ArrayList<>();
+        for (OwnClaim own : owner.claims().values()) {
+            WrittenSession written = own.written;
+            if (own.session == null || !written.hasQueue) {
+                continue;
+            }
+            Outbox outbox = own.session.outbox;
+            boolean outdated = written.lagging
+                    ? outbox.hasChanged()
+                    : outbox.isLagging()
+                            || (written.listsCopies && outbox.hasChanged() && roundBegin.offset() <= written.offset);
+            long behind = consumed - written.offset;
+            if (outdated) {
+                dirty.add(own);
+            } else if (written.lagging
+                    && behind > 0
+                    && (stopping != null || behind >= REFRESH_RECORDS || now - written.at >= REFRESH_MILLIS)) {
+                stale.add(own);
+            }
+        }
+        stale.sort(Comparator.comparingLong(own -> own.written.offset));
+        dirty.addAll(stopping == null ? stale.subList(0, Math.min(stale.size(), REFRESHES_PER_ROUND)) : stale);
+    }
+
+    private void write(OwnClaim own, boolean lagging) {
+        List<SessionLog.Entry> next = new ArrayList<>();
+        encoder.encode(own, lagging, edge.clock().millis(), next);
+        if (next.stream().anyMatch(entry -> size(entry) > TopicCatalogue.MAX_SESSION_RECORD_BYTES)) {
+            next.removeIf(entry -> entry.value() != null && !entry.key().part().equals(SessionKey.CLAIM));
+            edge.loop().execute(() -> owner.tooLarge(own));
+        }
+        entries.addAll(next);
+        bytes += next.stream().mapToLong(SessionWriter::size).sum();
+        waiters.addAll(own.written.waiters);
+        own.written.waiters.clear();
+    }
+
+    private static int size(SessionLog.Entry entry) {
+        return entry.value() == null ? 0 : entry.value().length;
+    }
+
+    private EdgeCheckpoint checkpoint() {
+        EdgeCheckpoint.Builder checkpoint = EdgeCheckpoint.newBuilder()
+                .setRun(edge.run())
+                .setCommit(++commit)
+                .setStopped(closed)
+                .setAcknowledged(acknowledged.offset())
+                .setAcknowledgedWatermarks(acknowledged.watermarks().toList())
+                .setRead(read.offset())
+                .setReadWatermarks(read.watermarks().toList());
+        shared.describe(checkpoint);
+        return checkpoint.build();
+    }
+}

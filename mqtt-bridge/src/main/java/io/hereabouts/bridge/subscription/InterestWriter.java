@@ -1,0 +1,44 @@
+package io.hereabouts.bridge.subscription;
+
+import io.hereabouts.bridge.runtime.CompactedTopicWriter;
+import io.hereabouts.bridge.runtime.EdgeProducer;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.schemas.avro.InterestRequest;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.record.Framing;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the Kafka topic of interests as the edge wants it. Owned by the edge's thread. */
+final class InterestWriter implements Subscriptions.Requests {
+
+    private final CompactedTopicWriter writer;
+    private final int partitions;
+
+    InterestWriter(EdgeRuntime runtime, EdgeProducer producer) {
+        String topic = runtime.config().topics().interests();
+        this.writer = new CompactedTopicWriter(producer, topic, runtime.loop());
+        this.partitions = producer.partitionsOf(topic);
+        runtime.every(runtime.config().timing().retry(), writer::retry);
+    }
+
+    @Override
+    public void request(Interest interest, String descriptor, long requestId) {
+        put(interest, Framing.encode(new InterestRequest(descriptor, requestId)));
+    }
+
+    @Override
+    public void withdraw(Interest interest) {
+        put(interest, null);
+    }
+
+    boolean isFlushed() {
+        return writer.unacknowledged() == 0;
+    }
+
+    private void put(Interest interest, byte @Nullable [] value) {
+        writer.put(
+                Partitions.partitionOf(interest.neighborhood(), partitions), Keys.interest(interest), value, () -> {});
+    }
+}

@@ -1,0 +1,64 @@
+package io.hereabouts.bridge.subscription;
+
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.StoredClaim;
+import io.hereabouts.schemas.record.Framing;
+import java.util.List;
+import java.util.Optional;
+
+/** A subscription as the Kafka topic {@code sessions} has it. Stateless. */
+public final class SubscriptionCodec {
+
+    private SubscriptionCodec() {}
+
+    /** Its {@linkplain SessionKey#part part} of the session. */
+    public static String part(Subscription subscription) {
+        return SessionKey.SUBSCRIPTION_PREFIX + subscription.filter().text() + "\0"
+                + subscription.name().orElse("");
+    }
+
+    public static byte[] encode(Subscription subscription) {
+        Subscription.Options options = subscription.options();
+        return Framing.encode(new StoredSubscription(
+                subscription.filter().text(),
+                subscription.name().orElse(""),
+                subscription.neighborhood().value(),
+                subscription.constraint().canonicalText(),
+                options.qos(),
+                options.noLocal(),
+                options.retainAsPublished(),
+                options.retainHandling(),
+                options.identifier()));
+    }
+
+    /** The subscriptions that are stored under a claim; those that cannot be read are left out. */
+    public static List<Subscription> decode(StoredClaim session) {
+        return session.parts(SessionKey.SUBSCRIPTION_PREFIX, StoredSubscription.class).stream()
+                .flatMap(stored -> decode(session.client(), stored).stream())
+                .toList();
+    }
+
+    private static Optional<Subscription> decode(String client, StoredSubscription stored) {
+        try {
+            SubscribedFilter filter = SubscribedFilter.parse(stored.getTopicFilter());
+            Constraint constraint = stored.getNeighborhoodId().isEmpty()
+                    ? Constraint.NONE
+                    : new Constraint.Neighborhood(
+                            stored.getNeighborhoodId(),
+                            NeighborhoodId.of(stored.getNeighborhood()),
+                            stored.getDescriptor());
+            Subscription.Options options = new Subscription.Options(
+                    stored.getQos(),
+                    stored.getNoLocal(),
+                    stored.getRetainAsPublished(),
+                    stored.getRetainHandling(),
+                    stored.getSubscriptionIdentifier());
+            return Optional.of(new Subscription(client, filter.topicFilter(), filter.share(), constraint, options));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+}

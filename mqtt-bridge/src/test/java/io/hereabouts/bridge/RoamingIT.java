@@ -1,0 +1,229 @@
+package io.hereabouts.bridge;
+
+import static io.hereabouts.bridge.EdgeStack.descriptor;
+import static io.hereabouts.bridge.EdgeStack.neighborhood;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
+import io.hereabouts.bridge.config.BridgedTopics;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Sessions that move between edges. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RoamingIT {
+
+    private static final String ZONE = descriptor("zone/1");
+    private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
+    private static final MqttQos QOS_2 = MqttQos.EXACTLY_ONCE;
+    private static final long HOUR = 3_600;
+
+    private final EdgeStack stack = new EdgeStack();
+    private final ScriptedPipeline pipeline = stack.pipeline();
+    private final Edge east = edge("east");
+    private final Edge west = edge("west");
+    private final MqttTestClient publisher = stack.client(west, "publisher");
+
+    @BeforeAll
+    void define() {
+        pipeline.define(neighborhood(ZONE), "x");
+    }
+
+    @AfterAll
+    void close() {
+        stack.close();
+    }
+
+    private Edge edge(String id) {
+        return stack.edge(
+                id, b -> b.bridge(BridgedTopics.of(List.of("bridged/#"))).adoptAfter(Duration.ofSeconds(5)));
+    }
+
+    private static MqttTestClient resume(Edge edge, String id) {
+        MqttTestClient client = MqttTestClient.create(edge.port(), id);
+        assertThat(client.resumeSession(HOUR)).as("Session Present").isTrue();
+        return client;
+    }
+
+    /** Leaves an offline session with a neighborhood subscription to the topic of its name. */
+    private static void leaveSession(Edge edge, String id) {
+        try (MqttTestClient client = MqttTestClient.create(edge.port(), id).startSession(HOUR)) {
+            client.subscribe(id, QOS_2, "neighborhood", ZONE, "neighborhood-id", "here");
+        }
+    }
+
+    private static List<String> numbers(int from, int end) {
+        return IntStream.range(from, end).mapToObj(String::valueOf).toList();
+    }
+
+    private void publish(String topic, int qos, List<String> payloads) {
+        payloads.stream()
+                .map(payload -> publisher.publishAsync(topic, qos, payload, "x"))
+                .toList()
+                .forEach(ack -> assertThat(ack.join()).isEqualTo(Ack.SUCCESS));
+    }
+
+    @Test
+    void shouldDeliverWhatWaitedOnceAndInOrderAndLeaveNothingBehind() {
+        leaveSession(east, "car");
+        publish("car", 2, numbers(0, 1_500));
+
+        MqttTestClient moved = resume(west, "car");
+        publish("car", 2, numbers(1_500, 1_600));
+
+        await().until(() -> moved.payloads().contains("1599"));
+        assertThat(moved.payloads()).isEqualTo(numbers(0, 1_600));
+        assertThat(MqttPackets.propertyValues(moved.received().element(), "neighborhood-id"))
+                .containsExactly("here");
+        await().untilAsserted(() -> assertThat(pipeline.interests())
+                .filteredOn(interest -> interest.topicFilter().value().equals("car"))
+                .extracting(interest -> interest.edge().value())
+                .containsExactly("west"));
+        assertThat(stack.claims("car")).containsExactly("west");
+        moved.endSession();
+    }
+
+    @Test
+    void shouldMoveBridgedMessagesAndCountOtherPlainOnesAsDropped() {
+        try (MqttTestClient client = MqttTestClient.create(east.port(), "plain").startSession(HOUR)) {
+            client.subscribe("bridged/a", QOS_1);
+            client.subscribe("local", QOS_1);
+        }
+        MqttTestClient atEast = stack.client(east, "at east");
+        atEast.publish("local", QOS_1, "stays");
+        atEast.publish("bridged/a", QOS_1, "follows");
+
+        MqttTestClient moved = resume(west, "plain");
+        publisher.publish("local", QOS_1, "of west");
+
+        await().untilAsserted(() -> assertThat(moved.payloads()).containsExactlyInAnyOrder("follows", "of west"));
+        await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "session_moved") == 1);
+        moved.endSession();
+    }
+
+    @Test
+    void shouldMoveTheSessionOfMqtt311() {
+        Mqtt3BlockingClient atEast = mqtt3(east);
+        atEast.connectWith().cleanSession(false).send();
+        atEast.subscribeWith().topicFilter("old").qos(QOS_1).send();
+        atEast.disconnect();
+        publish("old", 1, numbers(0, 200));
+        Mqtt3BlockingClient atWest = mqtt3(west);
+        List<String> received = new CopyOnWriteArrayList<>();
+        atWest.toAsync()
+                .publishes(
+                        MqttGlobalPublishFilter.ALL,
+                        message -> received.add(new String(message.getPayloadAsBytes(), StandardCharsets.UTF_8)));
+
+        assertThat(atWest.connectWith().cleanSession(false).send().isSessionPresent())
+                .isTrue();
+
+        await().untilAsserted(() -> assertThat(received).isEqualTo(numbers(0, 200)));
+        atWest.disconnect();
+    }
+
+    private static Mqtt3BlockingClient mqtt3(Edge edge) {
+        return Mqtt3Client.builder()
+                .identifier("old")
+                .serverHost("127.0.0.1")
+                .serverPort(edge.port())
+                .buildBlocking();
+    }
+
+    @Test
+    void shouldBeginAnewWithCleanStartOnAnotherEdge() {
+        leaveSession(east, "anew");
+        publish("anew", 1, List.of("of the old session"));
+
+        MqttTestClient.create(west.port(), "anew").startSession(HOUR).disconnect();
+
+        MqttTestClient back = resume(east, "anew");
+        assertThat(east.client("anew").orElseThrow().subscriptions()).isEmpty();
+        back.subscribe("anew", QOS_1, "neighborhood", ZONE);
+        publish("anew", 1, List.of("of the new one"));
+        await().untilAsserted(() -> assertThat(back.payloads()).containsExactly("of the new one"));
+        back.endSession();
+    }
+
+    @Test
+    void shouldAdoptTheSessionsOfAnEdgeThatStaysAway() {
+        Edge leaves = edge("leaves");
+        leaveSession(leaves, "orphan");
+        leaves.close();
+        publish("orphan", 1, numbers(0, 100));
+
+        await().untilAsserted(
+                        () -> assertThat(stack.claims("orphan")).singleElement().isNotEqualTo("leaves"));
+        publish("orphan", 1, numbers(100, 200));
+
+        MqttTestClient back = resume(east, "orphan");
+        await().untilAsserted(() -> assertThat(back.payloads()).isEqualTo(numbers(0, 200)));
+        assertThat(stack.count("hereabouts.edge.sessions", "event", "adopted")).isPositive();
+        back.endSession();
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepWhatIsForAnOfflineSessionWhileAMillionPublicationsPass() {
+        leaveSession(east, "sleeper");
+        MqttTestClient awake = stack.client(east, "awake");
+        awake.subscribe("sleeper", QOS_1, "neighborhood", ZONE);
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(stack.kafka.producer("replay"))) {
+            MqttTestClient busy = MqttTestClient.connected(east.port(), "busy", message -> {});
+            busy.subscribe("noise", MqttQos.AT_MOST_ONCE, "neighborhood", ZONE);
+            int partition = Partitions.partitionOf(EntityId.of("x"), stack.topics.partitions());
+            for (int i = 1; i <= 1_000_000; i++) {
+                byte[] value = i % 1_000 == 0 ? publication("sleeper", i / 1_000 - 1) : publication("noise", i);
+                var unused = producer.send(
+                        new ProducerRecord<>(stack.topics.publications(), partition, new byte[] {'x'}, value));
+            }
+            await().atMost(Duration.ofMinutes(3)).until(() -> awake.received().size() == 1_000);
+            busy.close();
+        }
+
+        MqttTestClient back = resume(west, "sleeper");
+
+        await().untilAsserted(() -> assertThat(back.payloads()).isEqualTo(numbers(0, 1_000)));
+        back.endSession();
+    }
+
+    private static byte[] publication(String topic, int number) {
+        return Framing.encode(new Publication(
+                topic,
+                topic + number,
+                "replay",
+                "",
+                1,
+                false,
+                0L,
+                null,
+                null,
+                null,
+                null,
+                null,
+                List.of(),
+                ByteBuffer.wrap(String.valueOf(number).getBytes(StandardCharsets.UTF_8))));
+    }
+}

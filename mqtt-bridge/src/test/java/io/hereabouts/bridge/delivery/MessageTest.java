@@ -1,0 +1,58 @@
+package io.hereabouts.bridge.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MessageTest {
+
+    private static Publication.Builder valid() {
+        return Publication.newBuilder(ScriptedLog.publication("id", 1, 0));
+    }
+
+    static Stream<Publication.Builder> inexpressible() {
+        return Stream.of(
+                valid().setTopic("a/#"),
+                valid().setTopic(""),
+                valid().setResponseTopic("+"),
+                valid().setQos(3),
+                valid().setQos(-1),
+                valid().setPublicationId("\0"),
+                valid().setContentType("€".repeat(21_846)),
+                valid().setCorrelationData(ByteBuffer.allocate(65_536)),
+                valid().setUserProperties(List.of(new UserProperty("k", "\0"))));
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("inexpressible")
+    void shouldRejectWhatNoPublishCanCarry(Publication.Builder publication) {
+        assertThatThrownBy(() -> Message.of("car", publication.build(), 0)).isInstanceOf(UndecodableException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a\nb"})
+    void shouldRejectAKeyThatIsNoUserProperty(String key) {
+        assertThatThrownBy(() -> Message.of(key, valid().build(), 0)).isInstanceOf(UndecodableException.class);
+    }
+
+    @Test
+    void shouldAcceptTheLongestFieldsAndAKeyWithoutEntity() throws Exception {
+        Publication longest = valid().setContentType("€".repeat(21_845))
+                .setCorrelationData(ByteBuffer.allocate(65_535))
+                .build();
+
+        assertThat(Message.of("car", longest, 0).hasEntity()).isTrue();
+        assertThat(Message.of(Keys.withoutEntity("a"), longest, 0).hasEntity()).isFalse();
+    }
+}

@@ -1,0 +1,83 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.DropReason;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/** The outboxes of an edge, with a log, a clock and meters that the test controls. */
+public final class OutboxFixture {
+
+    static final EdgeId EDGE = EdgeId.of("e");
+
+    final ScriptedLog log = new ScriptedLog();
+    final List<String> reassigned = new ArrayList<>();
+    long now;
+
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final Outboxes outboxes;
+
+    /** @param limits changes the default configuration */
+    public OutboxFixture(UnaryOperator<EdgeConfig.Builder> limits) {
+        EdgeConfig config = limits.apply(
+                        EdgeConfig.builder(EDGE, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1)))
+                .build();
+        outboxes = new Outboxes(
+                config, new EdgeMetrics(meters), () -> Instant.ofEpochMilli(now), log, (left, message, here, at) -> {
+                    reassigned.add(message.publication().getPublicationId());
+                    return CompletableFuture.completedFuture(null);
+                });
+    }
+
+    public Outboxes outboxes() {
+        return outboxes;
+    }
+
+    /** Opens an outbox for each client, all on one link. */
+    public RecordingLink connect(String... clients) {
+        RecordingLink link = new RecordingLink(100);
+        for (String client : clients) {
+            open(client).connected(link, null, now);
+        }
+        return link;
+    }
+
+    Outbox open(String client) {
+        Outbox outbox = new Outbox(client, new Progress(EDGE, 0, null, false), outboxes);
+        outboxes.add(outbox);
+        return outbox;
+    }
+
+    static Recipient recipient(String client, int qos) {
+        return new Recipient(client, qos, List.of(), List.of(), RetainFlag.CLEARED, null);
+    }
+
+    /** Appends the publication to the log, and offers it. */
+    void offer(Recipient recipient, Publication publication) {
+        Routed routed = log.append(EDGE, 0, publication);
+        outboxes.offer(recipient, routed.ref(), routed.message(), now);
+        outboxes.flush();
+    }
+
+    long dropped(DropReason reason) {
+        return count("dropped", "reason", reason.tag());
+    }
+
+    /** The sum of the edge's counters with this name and these tags. */
+    long count(String name, String... tags) {
+        return (long) meters.find("hereabouts.edge." + name).tags(tags).counters().stream()
+                .mapToDouble(Counter::count)
+                .sum();
+    }
+}

@@ -1,0 +1,366 @@
+package io.hereabouts.bridge.delivery;
+
+import static io.hereabouts.bridge.delivery.OutboxFixture.recipient;
+import static io.hereabouts.bridge.delivery.ScriptedLog.publication;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.model.interest.Group;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OutboxTest {
+
+    private static final int FIRST = Outbox.FIRST_PACKET_ID;
+    private static final int LARGE = 600_000;
+
+    private final Deque<Runnable> storing = new ArrayDeque<>();
+    private OutboxFixture edge = new OutboxFixture(config -> config);
+    private Outbox outbox = edge.open("c");
+    private RecordingLink link = new RecordingLink(1);
+
+    @Test
+    void shouldSlideTheWindowPastAWithheldPuback() {
+        connect(2);
+        for (int i = 0; i < 21; i++) {
+            offer(1, "m" + i);
+        }
+        assertThat(link.take()).containsExactly("m0", "m1");
+
+        for (int i = 1; i < 20; i++) {
+            complete(FIRST + i);
+            assertThat(link.take()).containsExactly("m" + (i + 1));
+        }
+        assertThat(outbox.backlog()).isEqualTo(new Backlog(2, 0));
+        assertThat(edge.count("delivered")).isEqualTo(19);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 3, 2", "65535, 3, 3"})
+    void shouldKeepToTheLowerOfReceiveMaximumAndWindowButNotAtQos0(int receiveMaximum, int window, int inFlight) {
+        configure(config -> config.window(window));
+        connect(receiveMaximum);
+
+        offer(1, "a", "b", "c", "d");
+        assertThat(link.take()).hasSize(inFlight);
+
+        offer(0, "e");
+        assertThat(link.take()).containsExactly("e");
+    }
+
+    @Test
+    void shouldResendWithDupAndTheSamePacketIdsAfterAReconnect() {
+        connect(2);
+        offer(1, "a", "b", "c", "d");
+        complete(FIRST);
+        RecordingLink old = link;
+
+        connect(10);
+        outbox.acknowledged(old, List.of(new Acknowledgement(Acknowledgement.Kind.COMPLETED, FIRST + 1)), 0);
+        edge.log.answer();
+
+        assertThat(link.packets).extracting(Outbound::packetId).containsExactly(FIRST + 1, FIRST + 2, FIRST + 3);
+        assertThat(link.take()).containsExactly("b DUP", "c DUP", "d");
+    }
+
+    @Test
+    void shouldSkipAPacketIdInUseWhenTheIdsWrapAround() {
+        SendWindow window = new SendWindow();
+        RecordRef ref = new RecordRef(edge.log.of(OutboxFixture.EDGE), 0, 0, 0, 0);
+        window.admit(new Copy(ref, recipient("c", 1), 0));
+        for (int i = 0; i < 40_000; i++) {
+            Copy copy = new Copy(ref, recipient("c", 1), 0);
+            window.admit(copy);
+            assertThat((int) copy.packetId).isGreaterThan(FIRST);
+            window.remove(copy);
+        }
+    }
+
+    @Test
+    void shouldStoreAPersistentSessionBeforeThePublishAndBeforeThePubrel() {
+        connect(10);
+        offer(2, "a");
+        offer(1, "b");
+        complete(FIRST);
+        assertThat(link.take()).isEmpty();
+
+        store();
+        assertThat(link.take()).containsExactly("a", "b");
+
+        acknowledge(Acknowledgement.Kind.RECEIVED, FIRST);
+        complete(FIRST + 1);
+        assertThat(link.take()).isEmpty();
+
+        store();
+        assertThat(link.take()).containsExactly("PUBREL");
+
+        connect(10);
+        assertThat(link.packets).containsExactly(new Outbound.Release(FIRST));
+        complete(FIRST);
+        assertThat(outbox.isEmpty()).isTrue();
+        assertThat(edge.count("delivered", "qos", "2")).isEqualTo(1);
+    }
+
+    @Test
+    void shouldNotWaitAtQos2IfTheSessionEndsWithItsConnection() {
+        outbox.connected(link, null, 0);
+        offer(2, "a");
+        acknowledge(Acknowledgement.Kind.RECEIVED, FIRST);
+
+        assertThat(link.take()).containsExactly("a", "PUBREL");
+    }
+
+    @Test
+    void shouldDropWhatHasExpiredExceptAtQos2OnceItWasSent() {
+        connect(2);
+        edge.offer(recipient("c", 1), expiring("sent at 1"));
+        edge.offer(recipient("c", 2), expiring("sent at 2"));
+        edge.offer(recipient("c", 2), expiring("waiting"));
+        store();
+
+        edge.now = 1_000;
+        connect(10);
+        edge.offer(recipient("c", 0), expiring("late"));
+        edge.log.answer();
+
+        assertThat(link.take()).containsExactly("sent at 2 DUP");
+        assertThat(edge.dropped(DropReason.EXPIRED)).isEqualTo(3);
+    }
+
+    @Test
+    void shouldDropWhatExceedsTheMaximumPacketSizeAndGoOn() {
+        connect(1);
+        link.maxPacketBytes = 100;
+
+        edge.offer(recipient("c", 0), publication("large", 0, 100));
+        edge.offer(recipient("c", 1), publication("large", 1, 100));
+        offer(1, "small");
+
+        assertThat(link.take()).containsExactly("small");
+        assertThat(edge.dropped(DropReason.PACKET_TOO_LARGE)).isEqualTo(2);
+        assertThat(edge.outboxes().lastDrop("c")).contains(new Outboxes.Drop(DropReason.PACKET_TOO_LARGE, 1, 0));
+    }
+
+    @Test
+    void shouldCountWhatKafkaHasDeletedAndReleaseItsPacketIdAtQos2() {
+        connect(1);
+        offer(2, "sent");
+        offer(1, "deleted", "kept");
+        store();
+        edge.log.deleteBefore(OutboxFixture.EDGE, 2);
+
+        connect(10);
+        edge.log.answer();
+        store();
+
+        assertThat(link.take()).containsExactly("PUBREL", "kept");
+        assertThat(edge.dropped(DropReason.RETENTION)).isEqualTo(2);
+    }
+
+    @Test
+    void shouldCountWhatAnotherExtensionPrevents() {
+        connect(1);
+        offer(1, "a", "b");
+
+        acknowledge(Acknowledgement.Kind.PREVENTED, FIRST);
+
+        assertThat(link.take()).containsExactly("a", "b");
+        assertThat(edge.dropped(DropReason.PREVENTED)).isEqualTo(1);
+        assertThat(edge.count("delivered")).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, a, b", "true, c, d"})
+    void shouldDropByTheQueueStrategy(boolean discardOldest, String first, String second) {
+        configure(config -> config.queueMessages(2).discardOldest(discardOldest));
+        offer(1, "a", "b", "c", "d");
+        offer(0, "not queued");
+
+        connect(10);
+        edge.log.answer();
+
+        assertThat(link.take()).containsExactly(first, second);
+        assertThat(edge.dropped(DropReason.CLIENT_QUEUE_FULL)).isEqualTo(2);
+        assertThat(edge.dropped(DropReason.OFFLINE)).isEqualTo(1);
+    }
+
+    @Test
+    void shouldDropAnExpiredCopyRatherThanANewOne() {
+        configure(config -> config.queueMessages(1));
+        edge.offer(recipient("c", 1), expiring("old"));
+        edge.now = 1_000;
+        offer(1, "new");
+
+        connect(10);
+        edge.log.answer();
+
+        assertThat(link.take()).containsExactly("new");
+        assertThat(edge.dropped(DropReason.CLIENT_QUEUE_FULL)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, b", "true, d"})
+    void shouldQueueQos0UpToItsLimitWhileTheSocketTakesNothing(boolean discardOldest, String kept) {
+        configure(config -> config.queueBytes(LARGE * 3L / 2).discardOldest(discardOldest));
+        connect(1);
+        Stream.of("a", "b", "c", "d").forEach(id -> edge.offer(recipient("c", 0), publication(id, 0, LARGE)));
+        assertThat(link.take()).containsExactly("a");
+
+        link.write();
+
+        assertThat(link.take()).containsExactly(kept);
+        assertThat(edge.dropped(DropReason.CLIENT_QUEUE_FULL)).isEqualTo(2);
+        assertThat(link.disconnects).isEmpty();
+    }
+
+    @Test
+    void shouldDisconnectASlowClientOnceAndNotForWhatPiledUpWhileItWasOffline() {
+        configure(config -> config.queueMessages(2).disconnectSlow(true));
+        connect(1);
+        offer(1, "a", "b", "c", "d");
+        assertThat(link.disconnects).containsExactly(ReasonCode.QUOTA_EXCEEDED);
+
+        connect(1);
+        offer(1, "e");
+        assertThat(link.disconnects).isEmpty();
+
+        edge.log.answer();
+        complete(FIRST);
+        complete(FIRST + 1);
+        offer(1, "f", "g", "h");
+        assertThat(link.disconnects).hasSize(1);
+    }
+
+    @Test
+    void shouldLeaveMemoryToOthersWhenAClientReadsNothing() {
+        configure(config -> config.bufferBytes(4L * LARGE));
+        connect(1);
+        RecordingLink other = edge.connect("other");
+
+        for (int i = 0; i < 20; i++) {
+            edge.offer(recipient("c", 1), publication("m" + i, 1, LARGE));
+        }
+        edge.offer(recipient("other", 1), publication("at once", 1, LARGE));
+
+        assertThat(other.take()).containsExactly("at once");
+        assertThat(edge.outboxes().payloads.used()).isBetween(1L, 3L * LARGE);
+        assertThat(edge.count("dropped")).isZero();
+        outbox.disconnected();
+        assertThat(edge.outboxes().payloads.used()).isZero();
+    }
+
+    @Test
+    void shouldNotLoadAWholeWindowOfPayloadsWhileTheSessionIsBeingStored() {
+        configure(config -> config.bufferBytes(4L * LARGE));
+        for (int i = 0; i < 20; i++) {
+            edge.offer(recipient("c", 2), publication("m" + i, 2, LARGE));
+        }
+
+        connect(100);
+        edge.log.answer();
+        assertThat(edge.outboxes().payloads.used()).isLessThan(4L * LARGE);
+
+        for (int i = 0; i < 20; i++) {
+            store();
+            link.write();
+            edge.log.answer();
+        }
+        assertThat(link.take()).hasSize(20);
+    }
+
+    @Test
+    void shouldBoundTheMemoryOfQueues() {
+        configure(config -> config.bufferBytes(10_000));
+        for (int i = 0; i < 1_000; i++) {
+            offer(1, "m" + i);
+        }
+
+        assertThat(edge.outboxes().bufferedBytes()).isBetween(4_000L, 6_000L);
+        assertThat(edge.dropped(DropReason.CLIENT_QUEUE_FULL))
+                .isEqualTo(1_000L - outbox.backlog().waiting());
+    }
+
+    @Test
+    void shouldLeaveSharedCopiesToOtherMembersWhenTheSessionEndsUnlessSentAtQos2() {
+        Group group = new Group(NeighborhoodId.EVERYWHERE, SubscribedFilter.parse("$share/g/a"));
+        connect(2);
+        for (String id : List.of("1 sent", "2 sent", "2 waiting")) {
+            int qos = id.charAt(0) - '0';
+            edge.offer(
+                    new Recipient("c", qos, List.of(), List.of(), RetainFlag.CLEARED, group), publication(id, qos, 0));
+        }
+        offer(1, "own");
+        store();
+        assertThat(edge.outboxes().takeUnlisted()).containsExactly("c");
+
+        edge.outboxes().end(outbox);
+        assertThat(edge.outboxes().isReassigning()).isTrue();
+        edge.log.answer();
+
+        assertThat(edge.reassigned).containsExactly("1 sent", "2 waiting");
+        assertThat(edge.dropped(DropReason.SESSION_ENDED)).isEqualTo(2);
+        assertThat(edge.outboxes().isReassigning()).isFalse();
+        assertThat(edge.outboxes().bufferedBytes()).isZero();
+    }
+
+    @Test
+    void shouldLagWhileACopyOfAnEarlierRoundIsUnacknowledged() {
+        connect(1);
+        offer(1, "a");
+        assertThat(outbox.isLagging()).isFalse();
+
+        edge.outboxes().nextRound();
+        offer(1, "b");
+        assertThat(outbox.isLagging()).isTrue();
+
+        complete(FIRST);
+        assertThat(outbox.isLagging()).isFalse();
+    }
+
+    private void configure(UnaryOperator<EdgeConfig.Builder> limits) {
+        edge = new OutboxFixture(limits);
+        outbox = edge.open("c");
+    }
+
+    private void connect(int receiveMaximum) {
+        link = new RecordingLink(receiveMaximum);
+        outbox.connected(link, storing::add, edge.now);
+    }
+
+    private void offer(int qos, String... ids) {
+        Stream.of(ids).forEach(id -> edge.offer(recipient("c", qos), publication(id, qos, 0)));
+    }
+
+    private static Publication expiring(String id) {
+        return Publication.newBuilder(publication(id, 2, 0))
+                .setMessageExpiryInterval(1L)
+                .build();
+    }
+
+    private void store() {
+        while (!storing.isEmpty()) {
+            storing.remove().run();
+        }
+        edge.outboxes().flush();
+    }
+
+    private void complete(int packetId) {
+        acknowledge(Acknowledgement.Kind.COMPLETED, packetId);
+    }
+
+    private void acknowledge(Acknowledgement.Kind kind, int packetId) {
+        outbox.acknowledged(link, List.of(new Acknowledgement(kind, packetId)), edge.now);
+    }
+}

@@ -1,0 +1,44 @@
+package io.hereabouts.bridge.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.schemas.avro.Delivery;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WatermarksTest {
+
+    private final Watermarks seen = new Watermarks();
+
+    @Test
+    void shouldDetectDuplicatesByTheirSource() {
+        assertThat(advance(1, 1, 5)).isTrue();
+        assertThat(advance(1, 1, 5)).isFalse();
+        assertThat(advance(1, 1, 4)).isFalse();
+        assertThat(advance(2, 1, 4)).isTrue();
+        assertThat(advance(1, 0, 0)).isTrue();
+        assertThat(advance(1, 1, 6)).isTrue();
+
+        assertThat(seen.toList()).containsExactly(1L, 0L, 0L, 1L, 1L, 6L, 2L, 1L, 4L);
+        assertThat(Watermarks.of(seen.toList()).toList()).isEqualTo(seen.toList());
+        assertThat(seen.covers(1, 1, 6)).isTrue();
+        assertThat(seen.covers(1, 1, 7)).isFalse();
+        assertThat(seen.covers(1, 2, 0)).isFalse();
+    }
+
+    @Test
+    void shouldMergeToTheHigherOffsetsAndLeaveBothAsTheyAre() {
+        advance(1, 0, 5);
+        advance(1, 1, 5);
+
+        Watermarks merged = seen.merged(Watermarks.of(List.of(1L, 0L, 9L, 1L, 1L, 2L, 1L, 2L, 3L)));
+
+        assertThat(merged.toList()).containsExactly(1L, 0L, 9L, 1L, 1L, 5L, 1L, 2L, 3L);
+        assertThat(seen.toList()).containsExactly(1L, 0L, 5L, 1L, 1L, 5L);
+    }
+
+    private boolean advance(int generation, int partition, long offset) {
+        return seen.advance(new Delivery(generation, partition, 0L, offset, List.of(), ByteBuffer.allocate(0)));
+    }
+}

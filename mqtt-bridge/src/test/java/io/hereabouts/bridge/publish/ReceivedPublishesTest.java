@@ -1,0 +1,119 @@
+package io.hereabouts.bridge.publish;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.schemas.avro.ReceivedPublish;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ReceivedPublishesTest {
+
+    private final Deque<Runnable> storing = new ArrayDeque<>();
+    private final List<String> written = new ArrayList<>();
+    private final CompletableFuture<Void> kafka = new CompletableFuture<>();
+    private final ReceivedPublishes received = persistent(List.of());
+
+    @Test
+    void shouldStoreThePacketIdBeforeTheWriteAndItsRemovalBeforeThePubcomp() {
+        CompletableFuture<Void> pubrec = accept(received, 1, "a");
+        assertThat(written).isEmpty();
+        assertThat(received.toList()).containsExactly(new ReceivedPublish(1, "a", false));
+        assertThat(received.duplicate(1)).containsSame(pubrec);
+
+        store();
+        assertThat(written).containsExactly("a");
+        assertThat(pubrec).isNotDone();
+        assertThat(received.isSettled()).isFalse();
+
+        kafka.complete(null);
+        assertThat(pubrec).isCompleted();
+        assertThat(received.isSettled()).isTrue();
+        assertThat(received.toList()).containsExactly(new ReceivedPublish(1, "a", true));
+
+        CompletableFuture<Void> pubcomp = received.release(1);
+        assertThat(received.toList()).isEmpty();
+        assertThat(pubcomp).isNotDone();
+        store();
+        assertThat(pubcomp).isCompleted();
+        assertThat(received.duplicate(1)).isEmpty();
+    }
+
+    /** After a crash, the next PUBLISH with that packet id would otherwise be taken for a duplicate. */
+    @Test
+    void shouldNotAnswerAResentPubrelBeforeTheRemovalIsStored() {
+        ReceivedPublishes restored = persistent(List.of(new ReceivedPublish(1, "a", true)));
+        assertThat(restored.release(2)).isCompleted();
+        assertThat(restored.release(1)).isNotDone();
+
+        CompletableFuture<Void> again = restored.release(1);
+        assertThat(again).isNotDone();
+
+        store();
+        assertThat(again).isCompleted();
+    }
+
+    @Test
+    void shouldWriteAgainUnderTheSameIdOnlyWhatIsNotKnownToBeWritten() {
+        ReceivedPublishes restored =
+                persistent(List.of(new ReceivedPublish(1, "a", true), new ReceivedPublish(2, "b", false)));
+        assertThat(restored.duplicate(1).orElseThrow()).isCompleted();
+        assertThat(restored.duplicate(2)).isEmpty();
+
+        CompletableFuture<Void> failing = accept(restored, 2, "fresh");
+        store();
+        kafka.completeExceptionally(new IllegalStateException("down"));
+
+        assertThat(written).containsExactly("b");
+        assertThat(failing).isCompletedExceptionally();
+        assertThat(restored.duplicate(2)).isEmpty();
+    }
+
+    @Test
+    void shouldNotWaitForStorageForASessionThatEndsWithItsConnectionOrAMessageOfTheBroker() {
+        received.acceptForBroker(1);
+        assertThat(received.duplicate(1)).isPresent();
+        assertThat(received.toList()).isEmpty();
+        assertThat(received.release(1)).isCompleted();
+
+        received.persistent(false);
+        assertThat(accept(received, 2, "a")).isNotDone();
+        assertThat(written).containsExactly("a");
+        assertThat(received.release(2)).isCompleted();
+    }
+
+    @Test
+    void shouldNeitherWriteNorReleaseOnceTheSessionIsMoving() {
+        ReceivedPublishes moving = persistent(List.of(new ReceivedPublish(1, "a", true)));
+        CompletableFuture<Void> pubcomp = moving.release(1);
+        CompletableFuture<Void> pubrec = accept(moving, 2, "b");
+
+        moving.freeze();
+        store();
+
+        assertThat(List.of(pubcomp, pubrec)).allMatch(CompletableFuture::isCancelled);
+        assertThat(written).isEmpty();
+    }
+
+    private ReceivedPublishes persistent(List<ReceivedPublish> stored) {
+        ReceivedPublishes publishes = new ReceivedPublishes(stored, storing::add);
+        publishes.persistent(true);
+        return publishes;
+    }
+
+    private CompletableFuture<Void> accept(ReceivedPublishes by, int packetId, String freshId) {
+        return by.accept(packetId, freshId, id -> {
+            written.add(id);
+            return kafka;
+        });
+    }
+
+    private void store() {
+        while (!storing.isEmpty()) {
+            storing.remove().run();
+        }
+    }
+}

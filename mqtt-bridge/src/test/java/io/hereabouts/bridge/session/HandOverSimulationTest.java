@@ -1,0 +1,295 @@
+package io.hereabouts.bridge.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.kafka.StoredClaim;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Clients move among three edges while these crash, freeze and stop, and while the router fails over. One seed decides
+ * every interleaving; {@code -Dhereabouts.sessions.seeds} runs more of them.
+ */
+class HandOverSimulationTest {
+
+    private static final int STEPS = 20_000;
+    private static final int MAX_SETTLING_STEPS = 2_000_000;
+
+    /** What may go wrong in a run, besides lost connections and failovers of the router. */
+    enum Faults {
+        ORDERLY_STOPS,
+        CRASHES,
+        CRASHES_AND_ZOMBIES
+    }
+
+    private final SimulatedKafka kafka = new SimulatedKafka();
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final EdgeMetrics metrics = new EdgeMetrics(meters);
+    private final Random random = new Random();
+    private final List<SimulatedEdge> edges = new ArrayList<>();
+    private final List<SimulatedClient> clients = new ArrayList<>();
+
+    static Stream<Arguments> runs() {
+        return IntStream.range(
+                        Integer.getInteger("hereabouts.sessions.seed", 0),
+                        Integer.getInteger("hereabouts.sessions.seeds", 6))
+                .mapToObj(seed -> Arguments.of(seed, Faults.values()[seed % Faults.values().length]));
+    }
+
+    @ParameterizedTest
+    @MethodSource("runs")
+    void shouldKeepEachSessionWhole(int seed, Faults faults) {
+        start(seed);
+
+        for (int i = 0; i < STEPS; i++) {
+            disturb(faults);
+            step();
+        }
+        settle();
+
+        clients.forEach(this::assertGotEverythingInOrder);
+        assertPublishedOnce(/* butForUnanswered= */ faults != Faults.ORDERLY_STOPS);
+        assertThat(payloads("will"))
+                .as("wills of clients that came back in time")
+                .isEmpty();
+        assertThat(meters.find("hereabouts.edge.dropped").counters()).allMatch(counter -> counter.count() == 0);
+        assertThat(meters.counter("hereabouts.edge.sessions", "event", "resumed")
+                        .count())
+                .isGreaterThan(10);
+        assertNothingIsLeftBehind();
+    }
+
+    @Test
+    void shouldAdoptTheSessionsOfADeadEdgeAndPublishTheirWillsOnceTheyAreDue() {
+        start(1);
+        clients.forEach(client -> client.connect(edges.get(0)));
+        runUntil(() -> clients.stream().allMatch(SimulatedClient::isIdle));
+        edges.get(0).dead = true;
+        long diedAt = kafka.now;
+        burst(700);
+
+        runUntil(() -> payloads("will").size() == clients.size());
+
+        assertThat(kafka.now - diedAt).isBetween(118_000L, 125_000L);
+        assertThat(edges.subList(1, 3)).allMatch(edge -> !edge.sessions.claims.isEmpty());
+        settle();
+        clients.forEach(this::assertGotEverythingInOrder);
+        assertThat(payloads("will")).doesNotHaveDuplicates();
+        assertNothingIsLeftBehind();
+    }
+
+    private void start(int seed) {
+        random.setSeed(seed);
+        for (String edge : List.of("east", "west", "north")) {
+            edges.add(new SimulatedEdge(EdgeId.of(edge), kafka, random, metrics));
+        }
+        for (int i = 0; i < 4; i++) {
+            clients.add(new SimulatedClient("client " + i, kafka, random));
+            clients.get(i).subscribe("topic " + i % 3);
+        }
+    }
+
+    private void step() {
+        kafka.now += random.nextInt(3);
+        kafka.step(random);
+        any(clients).step();
+        SimulatedEdge edge = any(edges);
+        if (edge.isRunning()) {
+            edge.step();
+        }
+    }
+
+    private void disturb(Faults faults) {
+        SimulatedClient client = any(clients);
+        int index = random.nextInt(edges.size());
+        SimulatedEdge edge = edges.get(index);
+        // the first client flaps between two edges
+        if (chance(client.equals(clients.get(0)) ? 60 : 700) || (client.connection == null && chance(200))) {
+            client.connect(client.equals(clients.get(0)) ? edges.get(index % 2) : edge);
+        } else if (chance(3_000)) {
+            client.leave();
+        } else if (chance(10_000)) {
+            client.subscribe("topic " + random.nextInt(3));
+        } else if (chance(50)) {
+            client.publish();
+        } else if (chance(40)) {
+            burst(chance(500) ? 2_500 : 1);
+        } else if (chance(1_000)) {
+            kafka.failRouter();
+        } else if (edge.dead && chance(1_500)) {
+            restart(index);
+        } else if (chance(faults == Faults.ORDERLY_STOPS ? 5_000 : 20_000)) {
+            edge.drain();
+        } else if (faults != Faults.ORDERLY_STOPS && chance(isHandingOver(edge) ? 600 : 6_000)) {
+            edge.dead = true;
+        } else if (faults == Faults.CRASHES_AND_ZOMBIES && chance(5_000)) {
+            edge.pausedUntil = kafka.now + random.nextInt(12_000);
+        }
+    }
+
+    private static boolean isHandingOver(SimulatedEdge edge) {
+        return edge.sessions.claims.values().stream()
+                .anyMatch(own -> own.phase != OwnClaim.Phase.OWNED || !own.written.isSole);
+    }
+
+    private void restart(int index) {
+        edges.set(index, new SimulatedEdge(edges.get(index).id, kafka, random, metrics));
+    }
+
+    private void burst(int publications) {
+        for (int i = 0; i < publications; i++) {
+            int partition = random.nextInt(SimulatedKafka.PARTITIONS);
+            int qos = 1 + random.nextInt(2);
+            kafka.publish(
+                    partition,
+                    "topic " + random.nextInt(3),
+                    qos,
+                    "id",
+                    partition + "/" + qos + "/" + kafka.ends()[partition]);
+        }
+    }
+
+    /** Until all edges run and all clients are served, and nothing has happened for some rounds. */
+    private void settle() {
+        long quietSince = kafka.now;
+        int received = -1;
+        for (int i = 0; kafka.now - quietSince < 5_000; i++) {
+            assertThat(i).as("steps until it settles").isLessThan(MAX_SETTLING_STEPS);
+            IntStream.range(0, edges.size())
+                    .filter(index -> edges.get(index).dead)
+                    .forEach(this::restart);
+            clients.stream()
+                    .filter(client -> client.connection == null && chance(100))
+                    .forEach(client -> client.connect(any(edges)));
+            step();
+            int now =
+                    clients.stream().mapToInt(client -> client.received.size()).sum();
+            if (now != received
+                    || !clients.stream().allMatch(SimulatedClient::isIdle)
+                    || !edges.stream().allMatch(SimulatedEdge::isRunning)) {
+                quietSince = kafka.now;
+                received = now;
+            }
+        }
+    }
+
+    private void runUntil(BooleanSupplier condition) {
+        for (int i = 0; !condition.getAsBoolean(); i++) {
+            assertThat(i).as("steps until the condition holds").isLessThan(MAX_SETTLING_STEPS);
+            step();
+        }
+    }
+
+    private void assertGotEverythingInOrder(SimulatedClient client) {
+        Set<String> missing = new LinkedHashSet<>();
+        client.subscribed.forEach((topic, from) -> {
+            for (int partition = 0; partition < from.length; partition++) {
+                kafka.publications.get(partition).stream()
+                        .skip(from[partition])
+                        .filter(each -> each.getTopic().equals(topic))
+                        .forEach(each -> missing.add(payload(each)));
+            }
+        });
+        Set<String> seen = new HashSet<>();
+        Map<String, Integer> last = new HashMap<>();
+        for (String payload : client.received) {
+            String stream = payload.substring(0, payload.lastIndexOf('/'));
+            int offset = Integer.parseInt(payload.substring(stream.length() + 1));
+            boolean isFirst = seen.add(payload);
+            assertThat(isFirst || stream.endsWith("/1"))
+                    .as("%s gets %s once", client.id, payload)
+                    .isTrue();
+            if (isFirst && missing.remove(payload)) {
+                assertThat(offset)
+                        .as("%s gets %s in order", client.id, payload)
+                        .isGreaterThan(last.getOrDefault(stream, -1));
+                last.put(stream, offset);
+            }
+        }
+        assertThat(missing).as("lost for %s", client.id).isEmpty();
+    }
+
+    private void assertPublishedOnce(boolean butForUnanswered) {
+        assertThat(payloads("up"))
+                .containsAll(clients.stream()
+                        .flatMap(client -> client.completed.stream())
+                        .toList());
+        Stream<Publication> written = kafka.publications.get(0).stream()
+                .filter(each -> each.getTopic().equals("up"));
+        // a duplicate has the same publication-id, and so is equal
+        List<String> distinct = written.map(each -> List.of(payload(each), each.getPublicationId()))
+                .distinct()
+                .map(each -> each.get(0))
+                .toList();
+        assertThat(butForUnanswered ? distinct : payloads("up")).doesNotHaveDuplicates();
+    }
+
+    private void assertNothingIsLeftBehind() {
+        SessionRegistry registry = new SessionRegistry();
+        kafka.sessions.forEach(registry::apply);
+        Set<Interest> needed = new HashSet<>();
+        for (SimulatedClient client : clients) {
+            EdgeId edge = Objects.requireNonNull(client.connection).edge.id;
+            assertThat(registry.records(client.id))
+                    .as("claims of %s", client.id)
+                    .extracting(StoredClaim::edge)
+                    .containsExactly(edge.value());
+            assertThat(registry.records(client.id).get(0).needs())
+                    .as("needs of %s", client.id)
+                    .isEmpty();
+            client.subscribed
+                    .keySet()
+                    .forEach(topic ->
+                            needed.add(new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse(topic), edge)));
+        }
+        assertThat(edges.stream()
+                        .mapToInt(edge -> edge.subscriptions.interestCount())
+                        .sum())
+                .as("interests")
+                .isEqualTo(needed.size());
+    }
+
+    private List<String> payloads(String topic) {
+        return kafka.publications.get(0).stream()
+                .filter(each -> each.getTopic().equals(topic))
+                .map(HandOverSimulationTest::payload)
+                .toList();
+    }
+
+    private static String payload(Publication publication) {
+        return StandardCharsets.UTF_8
+                .decode(publication.getPayload().duplicate())
+                .toString();
+    }
+
+    private boolean chance(int oneIn) {
+        return random.nextInt(oneIn) == 0;
+    }
+
+    private <T> T any(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+}

@@ -1,0 +1,292 @@
+package io.hereabouts.bridge.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.subscription.Subscribing;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** A client with a persistent session that keeps the rules of MQTT 5, and records what it gets. */
+final class SimulatedClient {
+
+    static final long WILL_DELAY_SECONDS = 120;
+
+    final String id;
+
+    /** By topic name, the ends of {@code publications} at its SUBACK. */
+    final Map<String, int[]> subscribed = new LinkedHashMap<>();
+
+    /** The payloads that it has passed to its application. */
+    final List<String> received = new ArrayList<>();
+
+    /** Of its QoS 2 publications, those whose PUBCOMP has come. */
+    final List<String> completed = new ArrayList<>();
+
+    @Nullable
+    Connection connection;
+
+    private final SimulatedKafka kafka;
+    private final Random random;
+    private final Set<String> wanted = new LinkedHashSet<>();
+    private final Set<Integer> unreleased = new HashSet<>();
+    private final Map<Integer, String> unacknowledged = new LinkedHashMap<>();
+    private final Set<Integer> releasing = new HashSet<>();
+    private boolean hasSession;
+    private int count;
+
+    SimulatedClient(String id, SimulatedKafka kafka, Random random) {
+        this.id = id;
+        this.kafka = kafka;
+        this.random = random;
+    }
+
+    boolean isOnline() {
+        return connection != null && connection.accepted;
+    }
+
+    boolean isIdle() {
+        return isOnline() && unacknowledged.isEmpty() && subscribed.keySet().equals(wanted);
+    }
+
+    void connect(SimulatedEdge edge) {
+        leave();
+        Connection opened = new Connection(edge);
+        connection = opened;
+        edge.loop.add(() -> edge.sessions.connect(opened));
+    }
+
+    /** Loses its connection; the edge may not notice. */
+    void leave() {
+        if (connection != null && random.nextBoolean()) {
+            connection.close();
+        }
+        connection = null;
+    }
+
+    void subscribe(String topic) {
+        if (wanted.add(topic) && connection != null && connection.accepted) {
+            connection.subscribe(topic);
+        }
+    }
+
+    /** At QoS 2, with few packet ids, so that they are reused. */
+    void publish() {
+        int packetId = 1 + random.nextInt(3);
+        if (connection != null
+                && connection.accepted
+                && unacknowledged.putIfAbsent(packetId, id + "-" + ++count) == null) {
+            connection.publish(packetId);
+        }
+    }
+
+    void step() {
+        Connection open = connection;
+        if (open == null) {
+            return;
+        }
+        if (open.edge.dead) {
+            connection = null;
+            return;
+        }
+        for (int i = random.nextInt(40); i > 0 && !open.toClient.isEmpty() && open.equals(connection); i--) {
+            open.toClient.remove().run();
+        }
+    }
+
+    /** Both ends of one connection; what is queued for the client is lost with it. */
+    final class Connection implements ClientConnection {
+        final SimulatedEdge edge;
+        private final Request request;
+        private final int receiveMaximum = List.of(1, 10, 1_000).get(random.nextInt(3));
+        private final Deque<Runnable> toClient = new ArrayDeque<>();
+        private @Nullable ReceivedPublishes inbound;
+        private boolean accepted;
+        private boolean closed;
+
+        Connection(SimulatedEdge edge) {
+            this.edge = edge;
+            Publication will = new Publication(
+                    "will",
+                    id + ++count,
+                    id,
+                    "",
+                    1,
+                    false,
+                    0L,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    List.of(),
+                    ByteBuffer.allocate(0));
+            this.request = new Request(
+                    id, count, false, 3_600, null, "", new ClientWill("entity/0", will, WILL_DELAY_SECONDS, 0), true);
+        }
+
+        void close() {
+            if (!closed) {
+                closed = true;
+                edge.loop.add(() -> edge.sessions.closed(this, false, request.expirySeconds()));
+            }
+        }
+
+        private void toEdge(Runnable packet) {
+            if (!closed) {
+                edge.loop.add(packet);
+            }
+        }
+
+        @Override
+        public Request request() {
+            return request;
+        }
+
+        @Override
+        public void accept(boolean sessionPresent, ReceivedPublishes publishes) {
+            inbound = publishes;
+            toClient.add(() -> {
+                assertThat(sessionPresent || !hasSession)
+                        .as("%s has its session at %s", id, edge.id)
+                        .isTrue();
+                hasSession = true;
+                accepted = true;
+                List.copyOf(unacknowledged.keySet()).forEach(this::publish);
+                wanted.stream().filter(topic -> !subscribed.containsKey(topic)).forEach(this::subscribe);
+            });
+        }
+
+        private void subscribe(String topic) {
+            Subscription plain = Subscription.plain(
+                    id, SubscribedFilter.parse(topic), new Subscription.Options(2, false, false, 0, null));
+            toEdge(() -> {
+                if (edge.sessions.isCurrent(id, request.number())) {
+                    var pending = new AtomicReference<Runnable>();
+                    pending.set(Subscribing.begin(
+                            edge.subscriptions,
+                            plain,
+                            kafka.now,
+                            () -> edge.loop.add(() -> pending.get().run()),
+                            () -> suback(topic)));
+                }
+            });
+        }
+
+        /** Only a SUBACK that has not given up on Kafka counts. */
+        private void suback(String topic) {
+            edge.sessions.writer.whenStored(Objects.requireNonNull(edge.sessions.claims.get(id)), () -> {
+                if (edge.sessions.isCurrent(id, request.number())) {
+                    toClient.add(() -> subscribed.putIfAbsent(topic, kafka.ends()));
+                }
+            });
+        }
+
+        private void publish(int packetId) {
+            String payload = Objects.requireNonNull(unacknowledged.get(packetId));
+            ReceivedPublishes session = Objects.requireNonNull(inbound);
+            if (releasing.contains(packetId)) {
+                toEdge(() -> answer(session.release(packetId), () -> {
+                    releasing.remove(packetId);
+                    completed.add(unacknowledged.remove(packetId));
+                }));
+                return;
+            }
+            String freshId = id + "#" + ++count;
+            toEdge(() -> answer(
+                    session.duplicate(packetId)
+                            .orElseGet(() -> session.accept(
+                                    packetId, freshId, publicationId -> edge.write("up", 2, publicationId, payload))),
+                    () -> {
+                        releasing.add(packetId);
+                        publish(packetId);
+                    }));
+        }
+
+        private void answer(CompletableFuture<Void> ready, Runnable packet) {
+            var unused = ready.thenRun(() -> {
+                if (!closed) {
+                    toClient.add(packet);
+                }
+            });
+        }
+
+        @Override
+        public void send(List<Outbound> packets, @Nullable Runnable written) {
+            packets.forEach(packet -> toClient.add(() -> receive(packet)));
+            if (written != null) {
+                edge.loop.add(written);
+            }
+        }
+
+        private void receive(Outbound packet) {
+            Acknowledgement.Kind answer = Acknowledgement.Kind.COMPLETED;
+            if (packet instanceof Outbound.Publish publish) {
+                boolean isQos2 = publish.recipient().qos() == 2;
+                if (!isQos2 || unreleased.add(packet.packetId())) {
+                    received.add(StandardCharsets.UTF_8
+                            .decode(publish.message().publication().getPayload().duplicate())
+                            .toString());
+                }
+                answer = isQos2 ? Acknowledgement.Kind.RECEIVED : answer;
+            } else {
+                unreleased.remove(packet.packetId());
+            }
+            List<Acknowledgement> acknowledgement = List.of(new Acknowledgement(answer, packet.packetId()));
+            toEdge(() -> edge.sessions.acknowledged(this, acknowledgement));
+        }
+
+        @Override
+        public void disconnect(ReasonCode code, String reason) {
+            close();
+            toClient.add(() -> connection = null);
+        }
+
+        @Override
+        public void refuse(String tag, ReasonCode code, String reason) {
+            disconnect(code, reason);
+        }
+
+        @Override
+        public void takenOver(ReasonCode code, String reason, boolean resumed) {
+            assertThat(code).isEqualTo(ReasonCode.SESSION_TAKEN_OVER);
+            disconnect(code, reason);
+        }
+
+        @Override
+        public void drain() {
+            disconnect(ReasonCode.SERVER_SHUTTING_DOWN, "");
+        }
+
+        @Override
+        public int receiveMaximum() {
+            return receiveMaximum;
+        }
+
+        @Override
+        public long maxPacketBytes() {
+            return Long.MAX_VALUE;
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package io.hereabouts.bridge.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.delivery.LogPosition;
+import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.delivery.Routed;
+import io.hereabouts.bridge.delivery.Watermarks;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.shared.SharedSubscriptions;
+import io.hereabouts.bridge.shared.WithoutGroups;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of an edge: its real sessions, subscriptions and outboxes between simulated threads. Each thread is a queue of
+ * which a step runs some tasks, so a crash can come between any two records, and any thread can fall behind.
+ */
+final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests, Broker {
+
+    final EdgeId id;
+    final SessionCoordinator sessions;
+    final Subscriptions subscriptions;
+    final Deque<Runnable> loop = new ArrayDeque<>();
+    boolean dead;
+    long pausedUntil;
+
+    private final SimulatedKafka kafka;
+    private final Random random;
+    private final DeliveryDispatcher dispatcher;
+    private final Deque<Runnable> sessionWrites = new ArrayDeque<>();
+    private final Deque<Runnable> otherWrites = new ArrayDeque<>();
+    private final Deque<Runnable> reads = new ArrayDeque<>();
+    private final List<BooleanSupplier> cuts = new ArrayList<>();
+    private final Set<Interest> requested = new HashSet<>();
+    private int sessionsRead;
+    private long tickAt;
+    private long roundAt;
+    private boolean draining;
+    private @Nullable CompletableFuture<Void> stopped;
+
+    SimulatedEdge(EdgeId id, SimulatedKafka kafka, Random random, EdgeMetrics metrics) {
+        this.id = id;
+        this.kafka = kafka;
+        this.random = random;
+        EdgeConfig config = EdgeConfig.builder(id, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
+                .adoptAfter(Duration.ofSeconds(8))
+                .build();
+        Peers peers = new Peers(id, new SessionRegistry());
+        (random.nextBoolean() ? kafka.sessions : kafka.compactedSessions()).forEach(peers.registry()::apply);
+        sessionsRead = kafka.sessions.size();
+        SessionTable table = new SessionTable();
+        subscriptions = new Subscriptions(id, this, table, List.of(1), 2_000, random.nextLong() >>> 2);
+        SharedSubscriptions shared = WithoutGroups.of(peers, subscriptions, table, this, metrics);
+        long end = kafka.log(id.value()).records.size();
+        LogPosition start = peers.checkpoint(id.value())
+                .map(last -> LogPosition.read(id, last))
+                .orElseGet(() -> new LogPosition(id, end, new Watermarks()));
+        dispatcher = new DeliveryDispatcher(
+                table,
+                subscriptions,
+                new Outboxes(config, metrics, kafka, this, shared),
+                this,
+                List.of(),
+                new DeliveryDispatcher.Start(start, end));
+        sessions = new SessionCoordinator(
+                new EdgeContext(peers, Long.toHexString(random.nextLong()), loop::add, kafka, metrics, config.timing()),
+                new SessionFeatures(
+                        table,
+                        subscriptions,
+                        dispatcher,
+                        shared,
+                        will -> write(
+                                "will",
+                                1,
+                                will.publication().getPublicationId(),
+                                will.publication().getPublisher()),
+                        List.of()),
+                entries -> entries.forEach(entry -> sessionWrites.add(() -> kafka.append(entry))),
+                this,
+                () -> false);
+        sessions.recover();
+        kafka.interests.stream()
+                .filter(left -> left.edge().equals(id) && !requested.contains(left))
+                .forEach(this::withdraw);
+    }
+
+    boolean isRunning() {
+        return !dead && kafka.now >= pausedUntil;
+    }
+
+    void step() {
+        switch (random.nextInt(6)) {
+            case 0 -> runSome(sessionWrites);
+            case 1 -> runSome(otherWrites);
+            case 2 -> {
+                runSome(reads);
+                cuts.removeIf(BooleanSupplier::getAsBoolean);
+            }
+            case 3 -> {
+                for (int i = random.nextInt(30); i > 0 && sessionsRead < kafka.sessions.size(); i--) {
+                    var record = kafka.sessions.get(sessionsRead++);
+                    loop.add(() -> sessions.read(record));
+                }
+            }
+            case 4 -> loop.add(this::consume);
+            default -> loop.add(this::runTimers);
+        }
+        runSome(loop);
+    }
+
+    private void runSome(Deque<Runnable> tasks) {
+        for (int i = random.nextInt(12); i > 0 && !tasks.isEmpty(); i--) {
+            tasks.remove().run();
+        }
+    }
+
+    private void runTimers() {
+        if (kafka.now >= tickAt) {
+            tickAt = kafka.now + EdgeRuntime.TICK.toMillis();
+            subscriptions.tick(kafka.now);
+            sessions.tick();
+        }
+        if (kafka.now >= roundAt) {
+            roundAt = kafka.now + Peers.ROUND.toMillis();
+            sessions.endRound();
+        }
+        if (draining && stopped == null && sessions.isDrained()) {
+            stopped = sessions.writer.stop().thenRun(() -> dead = true);
+        }
+    }
+
+    /** Stops in order. */
+    void drain() {
+        loop.add(() -> {
+            draining = true;
+            sessions.drain();
+        });
+    }
+
+    private void consume() {
+        if (stopped != null) {
+            return;
+        }
+        Batch batch = batch(of(id), dispatcher.position().offset());
+        assertThat(batch.from())
+                .as("where the consumer reads")
+                .isEqualTo(dispatcher.position().offset());
+        try {
+            for (var record : batch.records()) {
+                var value = Framing.decode(record.value());
+                if (value instanceof Delivery delivery) {
+                    dispatcher.dispatch(Routed.of(of(id), record, delivery), kafka.now);
+                } else {
+                    subscriptions.resolved(((Resolved) value).getRequestId(), 1, ReasonCode.SUCCESS, "", Map.of());
+                }
+            }
+        } catch (UndecodableException e) {
+            throw new AssertionError(e);
+        }
+        dispatcher.dispatchedUpTo(batch.next());
+    }
+
+    private Batch batch(TopicPartition of, long offset) {
+        SimulatedKafka.Log log = kafka.log(of.topic());
+        if (offset < log.first) {
+            return new Batch(log.first, log.first, List.of());
+        }
+        int next = (int) Math.min(log.records.size(), offset + 1 + random.nextInt(100));
+        return new Batch(offset, next, List.copyOf(log.records.subList((int) offset, next)));
+    }
+
+    /** Writes a publication; the acknowledgement comes a step later. */
+    CompletableFuture<Void> write(String topic, int qos, String publicationId, String payload) {
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        otherWrites.add(() -> {
+            kafka.publish(0, topic, qos, publicationId, payload);
+            loop.add(() -> written.complete(null));
+        });
+        return written;
+    }
+
+    @Override
+    public TopicPartition of(EdgeId edge) {
+        return new TopicPartition(edge.value(), 0);
+    }
+
+    @Override
+    public CompletableFuture<Batch> read(TopicPartition log, long offset) {
+        CompletableFuture<Batch> result = new CompletableFuture<>();
+        reads.add(() -> {
+            Batch batch = batch(log, offset);
+            loop.add(() -> result.complete(batch));
+        });
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<Long> cut(EdgeId edge) {
+        int[] ends = kafka.ends();
+        CompletableFuture<Long> cut = new CompletableFuture<>();
+        cuts.add(() -> {
+            long end = kafka.log(edge.value()).records.size();
+            return kafka.hasCommitted(ends) && loop.add(() -> cut.complete(end));
+        });
+        return cut;
+    }
+
+    @Override
+    public void deleteBefore(EdgeId edge, long offset) {
+        SimulatedKafka.Log log = kafka.log(edge.value());
+        log.first = Math.max(log.first, offset);
+    }
+
+    @Override
+    public void request(Interest interest, String descriptor, long requestId) {
+        requested.add(interest);
+        otherWrites.add(() -> kafka.request(interest, requestId));
+    }
+
+    @Override
+    public void withdraw(Interest interest) {
+        otherWrites.add(() -> kafka.withdraw(interest));
+    }
+
+    @Override
+    public CompletionStage<Void> prepare(String client, boolean clear, List<Subscription> wanted) {
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public void mark(String client) {}
+
+    @Override
+    public CompletionStage<Integer> endSession(String client, boolean discardsWill) {
+        return CompletableFuture.completedStage(0);
+    }
+
+    @Override
+    public CompletionStage<List<LocalSession>> sessions() {
+        return CompletableFuture.completedStage(List.of());
+    }
+
+    @Override
+    public CompletionStage<Void> unsubscribe(String client, List<Subscription> unwanted) {
+        return CompletableFuture.completedStage(null);
+    }
+}

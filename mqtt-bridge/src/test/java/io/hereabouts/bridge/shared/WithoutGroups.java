@@ -1,0 +1,24 @@
+package io.hereabouts.bridge.shared;
+
+import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import java.time.InstantSource;
+
+/** The shared subscriptions of an edge at which nobody shares one. */
+public final class WithoutGroups {
+
+    private WithoutGroups() {}
+
+    public static SharedSubscriptions of(
+            Peers peers, Subscriptions subscriptions, SessionTable table, DeliveryLog logs, EdgeMetrics metrics) {
+        RerouteWriter.Sink sink = (qos, key, publication, header) -> {
+            throw new AssertionError("rerouted " + key);
+        };
+        Rerouter rerouter = new Rerouter(new RerouteWriter(sink, Runnable::run), metrics);
+        GroupFailovers failovers = new GroupFailovers(peers, subscriptions, logs, rerouter, InstantSource.system());
+        return new SharedSubscriptions(subscriptions, table, metrics, rerouter, failovers, 0);
+    }
+}

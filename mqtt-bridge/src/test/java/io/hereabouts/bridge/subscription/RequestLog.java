@@ -1,0 +1,39 @@
+package io.hereabouts.bridge.subscription;
+
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Records in words which interests are requested and withdrawn. */
+public final class RequestLog implements Subscriptions.Requests {
+
+    final List<String> log = new ArrayList<>();
+
+    @Override
+    public void request(Interest interest, String descriptor, long requestId) {
+        log.add("request " + requestId + " " + name(interest.neighborhood()) + " " + interest.topicFilter());
+    }
+
+    @Override
+    public void withdraw(Interest interest) {
+        log.add("withdraw " + name(interest.neighborhood()) + " " + interest.topicFilter());
+    }
+
+    private static String name(NeighborhoodId id) {
+        return id.isEverywhere() ? "*" : id.value().substring(0, 1);
+    }
+
+    /** Begins a subscription that never becomes active; returns what aborts it. */
+    public static Runnable begin(Subscriptions subscriptions, Subscription wanted) {
+        PendingSubscription pending = subscriptions.begin(wanted, 0, 1_000, new PendingSubscription.Outcome() {
+            @Override
+            public void ready(String warning) {}
+
+            @Override
+            public void refused(ReasonCode code, String reason) {}
+        });
+        return () -> subscriptions.abort(pending, "gone");
+    }
+}

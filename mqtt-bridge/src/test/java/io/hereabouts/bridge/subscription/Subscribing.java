@@ -1,0 +1,33 @@
+package io.hereabouts.bridge.subscription;
+
+import io.hereabouts.schemas.mqtt.ReasonCode;
+
+/** A SUBSCRIBE that waits until it is active, for tests in other packages. */
+public final class Subscribing {
+
+    private Subscribing() {}
+
+    /**
+     * Returns the broker's part, which is to be run after {@code ready}.
+     *
+     * @param served run by that, unless the subscription was taken back
+     */
+    public static Runnable begin(
+            Subscriptions subscriptions, Subscription wanted, long now, Runnable ready, Runnable served) {
+        PendingSubscription pending =
+                subscriptions.begin(wanted, now, Integer.MAX_VALUE, new PendingSubscription.Outcome() {
+                    @Override
+                    public void ready(String warning) {
+                        ready.run();
+                    }
+
+                    @Override
+                    public void refused(ReasonCode reasonCode, String reason) {}
+                });
+        return () -> {
+            if (subscriptions.commit(pending)) {
+                served.run();
+            }
+        };
+    }
+}

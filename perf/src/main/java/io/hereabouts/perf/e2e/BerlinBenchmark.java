@@ -1,0 +1,113 @@
+package io.hereabouts.perf.e2e;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Range;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Target;
+import io.hereabouts.perf.world.BerlinOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The paper's real-world run from socket to socket. It starts a stack of its own, since the ids of the city could be
+ * those of a running one.
+ */
+@Command(
+        name = "berlin",
+        description = {
+            "Measures the lag while detectors and roads of Berlin publish at a fixed rate, at QoS 0.",
+            "Each publisher has a connection of its own."
+        })
+final class BerlinBenchmark extends Benchmark {
+    private static final double MAX_LAG_MILLIS = 1_000;
+    private static final int WARM_UP_WINDOW = 1_000;
+    private static final int PAYLOAD_BYTES = 100;
+
+    @Mixin
+    private BerlinOptions berlin;
+
+    @Option(names = "--subscribers", description = "clients among which the neighborhoods are shared out")
+    @Range(max = 100_000)
+    private int subscribers = 1;
+
+    @Option(names = "--warm-up", description = "seconds at full speed before the measurement")
+    @Range(min = 0, max = 3_600)
+    private int warmUp = 120;
+
+    @Option(names = "--seconds", description = "duration of the measurement")
+    @Range(max = 1_800)
+    private int seconds = 300;
+
+    @Override
+    @SuppressWarnings("try") // the entities only have to exist meanwhile
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        RunId run = RunId.random();
+        BerlinOptions.Workload workload = berlin.workload(seed, progress);
+        List<PhysicalEntity> city = workload.city();
+        String ofLast = "{\"stages\": [{\"references\": [\""
+                + city.get(city.size() - 1).id() + "\"], \"categories\": [\"detector\"]}]}";
+        try (StackFixture fixture = StackFixture.open(new StackOptions(), progress);
+                TemporaryEntities world = TemporaryEntities.add(fixture, run.prefix(), city, ofLast);
+                Load load = Load.open(fixture.edge(), plan(run, workload))) {
+            List<Round> rounds = new ArrayList<>();
+            progress.line("warm-up: " + warmUp + " s");
+            rounds.add(load.atFullSpeed(WARM_UP_WINDOW, Duration.ofSeconds(warmUp)));
+            progress.line(berlin.rate() + " publications per second: " + seconds + " s");
+            Round round = load.atRate(berlin.rate(), Duration.ofSeconds(seconds));
+            rounds.add(round);
+            load.invariants("stack", rounds, result);
+            // in one open-loop round, a lag that grows shows in the slowest copies
+            Measurement p99 = Measurement.single("p99", "ms", round.millis(99));
+            result.figure(Measurement.single("achieved rate", "publications/s", round.rate()))
+                    .figure(Measurement.single(
+                            "copies per publication", "copies", (double) round.expected() / round.published()))
+                    .figure(Measurement.single("p50", "ms", round.millis(50)))
+                    .figure(p99)
+                    .figure(Measurement.single("max", "ms", round.millis(100)))
+                    .target(Target.atMost(MAX_LAG_MILLIS, p99));
+        }
+    }
+
+    private Load.Plan plan(RunId run, BerlinOptions.Workload workload) {
+        List<EntityId> publishers = workload.publishers();
+        return new Load.Plan(
+                run.value(),
+                run.prefix(),
+                publishers.stream().map(EntityId::value).toList(),
+                true,
+                publishers.size(),
+                IntStream.range(0, subscribers)
+                        .mapToObj(s -> subscriber(s, run, workload))
+                        .toList(),
+                0,
+                PAYLOAD_BYTES,
+                seed);
+    }
+
+    private Load.Subscriber subscriber(int number, RunId run, BerlinOptions.Workload workload) {
+        List<Load.Subscription> subscriptions = new ArrayList<>();
+        Set<EntityId> entities = new HashSet<>();
+        for (int n = number; n < workload.neighborhoods().size(); n += subscribers) {
+            BerlinOptions.Neighborhood neighborhood = workload.neighborhoods().get(n);
+            subscriptions.add(new Load.Subscription(run.prefix() + "/#", neighborhood.descriptor()));
+            entities.addAll(neighborhood.entities());
+        }
+        BitSet wanted = new BitSet();
+        for (int p = 0; p < workload.publishers().size(); p++) {
+            wanted.set(p, entities.contains(workload.publishers().get(p)));
+        }
+        return new Load.Subscriber(subscriptions, wanted::get, false);
+    }
+}

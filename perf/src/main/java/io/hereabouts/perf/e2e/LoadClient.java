@@ -1,0 +1,190 @@
+package io.hereabouts.perf.e2e;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * An MQTT 5 client for QoS 0 and 1 that does no more than a load generator needs. A client library takes as much CPU
+ * time per message as the broker, so the benchmark would measure the library. One thread sends, another calls
+ * {@link #read}.
+ */
+final class LoadClient {
+
+    private static final int CONNACK = 2;
+    private static final int PUBLISH = 3;
+    private static final int PUBACK = 4;
+    private static final int SUBACK = 9;
+    private static final int FIRST_FAILURE_CODE = 0x80;
+    private static final int MAX_PACKET_ID = 65_535;
+    private static final int SMALL_PACKET_BYTES = 256;
+    private static final byte[] NOTHING = {};
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** Gets what arrives, on the thread that reads. The buffers are valid during the call only. */
+    interface Listener {
+        void received(ByteBuffer topic, ByteBuffer payload, long nanos);
+
+        void answered(boolean accepted);
+    }
+
+    private final SocketChannel channel;
+    private final Listener listener;
+    private final BlockingQueue<Integer> reasonCodes = new LinkedBlockingQueue<>();
+    private final AtomicInteger unanswered = new AtomicInteger();
+    private volatile int receiveMaximum = MAX_PACKET_ID;
+    private int packetId;
+    private byte[] partialPacket = NOTHING;
+
+    /** @param channel connected and non-blocking */
+    LoadClient(SocketChannel channel, Listener listener) {
+        this.channel = channel;
+        this.listener = listener;
+    }
+
+    /** Starts a new session and waits for the CONNACK. */
+    void connect(String id, int expirySeconds) throws IOException, InterruptedException {
+        new PacketWriter(SMALL_PACKET_BYTES).connect(channel, id, expirySeconds).flush();
+        await("CONNECT of " + id);
+    }
+
+    /** Subscribes and waits for the SUBACK. */
+    void subscribe(String topicFilter, int qos, String... userProperties) throws IOException, InterruptedException {
+        new PacketWriter(SMALL_PACKET_BYTES)
+                .subscribe(channel, topicFilter, qos, PacketWriter.userProperties(userProperties))
+                .flush();
+        await("SUBSCRIBE to " + topicFilter);
+    }
+
+    /** Whether the broker's Receive Maximum allows another PUBLISH. */
+    boolean mayPublish() {
+        return unanswered.get() < receiveMaximum;
+    }
+
+    /** As {@link PacketWriter#publish}; at QoS 0 the listener gets its answer at once. */
+    void publish(PacketWriter writer, int qos, byte[] topic, byte[] properties, byte[] payload) throws IOException {
+        if (qos == 0) {
+            listener.answered(true);
+        } else {
+            packetId = packetId % MAX_PACKET_ID + 1;
+            unanswered.incrementAndGet();
+        }
+        writer.publish(channel, qos == 0 ? 0 : packetId, topic, properties, payload);
+    }
+
+    /** Ends session and connection. */
+    void disconnect() {
+        try (channel) {
+            new PacketWriter(SMALL_PACKET_BYTES).disconnect(channel).flush();
+        } catch (IOException e) {
+            // the connection is gone already, and the session will expire
+        }
+    }
+
+    /**
+     * Handles the packets that have arrived.
+     *
+     * @param in scratch space, larger than any packet
+     * @param acknowledgements gets the PUBACKs, and is not flushed
+     * @throws IOException if the connection has ended
+     */
+    void read(ByteBuffer in, PacketWriter acknowledgements) throws IOException {
+        if (channel.read(in.clear().put(partialPacket)) < 0) {
+            throw new IOException("the broker closed the connection");
+        }
+        long now = System.nanoTime();
+        in.flip();
+        while (in.mark().hasRemaining()) {
+            int firstByte = in.get() & 0xFF;
+            int length = variableByteInteger(in);
+            if (length < 0 || length > in.remaining()) {
+                in.reset();
+                break;
+            }
+            handle(firstByte, take(in, length), now, acknowledgements);
+        }
+        partialPacket = in.hasRemaining() ? new byte[in.remaining()] : NOTHING;
+        in.get(partialPacket);
+    }
+
+    private void handle(int firstByte, ByteBuffer packet, long now, PacketWriter acknowledgements) throws IOException {
+        switch (firstByte >> 4) {
+            case PUBLISH -> {
+                ByteBuffer topic = take(packet, packet.getChar());
+                if ((firstByte & 0x06) != 0) {
+                    acknowledgements.puback(channel, packet.getShort());
+                }
+                take(packet, variableByteInteger(packet));
+                listener.received(topic, packet, now);
+            }
+            case PUBACK -> {
+                unanswered.decrementAndGet();
+                listener.answered(packet.limit() == 2 || (packet.get(2) & 0xFF) < FIRST_FAILURE_CODE);
+            }
+            case CONNACK -> {
+                receiveMaximum = receiveMaximum(packet.position(2));
+                reasonCodes.add(packet.get(1) & 0xFF);
+            }
+            case SUBACK -> reasonCodes.add(packet.get(packet.limit() - 1) & 0xFF);
+            default ->
+                throw new IOException("the broker sent packet type %d, reason code 0x%02X"
+                        .formatted(firstByte >> 4, packet.hasRemaining() ? packet.get() : 0));
+        }
+    }
+
+    private void await(String request) throws IOException, InterruptedException {
+        Integer code = reasonCodes.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        if (code == null) {
+            throw new IOException("no answer to " + request + " within " + TIMEOUT.toSeconds() + " s");
+        }
+        if (code >= FIRST_FAILURE_CODE) {
+            throw new IOException("%s was refused with reason code 0x%02X".formatted(request, code));
+        }
+    }
+
+    /** Finds it among the properties of a CONNACK (MQTT 5, 3.2.2.3). */
+    private static int receiveMaximum(ByteBuffer packet) {
+        ByteBuffer properties = take(packet, variableByteInteger(packet));
+        while (properties.hasRemaining()) {
+            switch (properties.get()) {
+                case 0x21 -> {
+                    return properties.getChar();
+                }
+                case 0x24, 0x25, 0x28, 0x29, 0x2A -> take(properties, 1);
+                case 0x13, 0x22 -> take(properties, 2);
+                case 0x11, 0x27 -> take(properties, 4);
+                case 0x26 -> {
+                    take(properties, properties.getChar());
+                    take(properties, properties.getChar());
+                }
+                default -> take(properties, properties.getChar());
+            }
+        }
+        return MAX_PACKET_ID;
+    }
+
+    /** The next bytes, which {@code from} skips. */
+    private static ByteBuffer take(ByteBuffer from, int bytes) {
+        ByteBuffer taken = from.slice(from.position(), bytes);
+        from.position(from.position() + bytes);
+        return taken;
+    }
+
+    /** Returns -1 if it is incomplete. */
+    private static int variableByteInteger(ByteBuffer from) {
+        int value = 0;
+        for (int shift = 0; from.hasRemaining(); shift += 7) {
+            byte next = from.get();
+            value |= (next & 0x7F) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+        return -1;
+    }
+}

@@ -1,0 +1,142 @@
+package io.hereabouts.perf.e2e;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the MQTT 5 packets of a load generator. Consecutive packets of one connection are written together, on
+ * {@link #flush} at the latest. For one thread.
+ */
+final class PacketWriter {
+
+    private static final int FIXED_HEADER_BYTES = 5;
+    private static final int USER_PROPERTY = 0x26;
+    private static final byte SESSION_EXPIRY_INTERVAL = 0x11;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final long RETRY_NANOS = 100_000;
+
+    private ByteBuffer buffer;
+    private @Nullable SocketChannel channel;
+
+    /** @param bytes written at once, at most; a larger packet raises it */
+    PacketWriter(int bytes) {
+        this.buffer = ByteBuffer.allocate(bytes);
+    }
+
+    /** A UTF-8 Encoded String. */
+    static byte[] string(String value) {
+        byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(2 + utf8.length)
+                .putShort((short) utf8.length)
+                .put(utf8)
+                .array();
+    }
+
+    /** User Properties, given as name, value, name, value; preceded by the Property Length. */
+    static byte[] userProperties(String... namesAndValues) {
+        ByteArrayOutputStream properties = new ByteArrayOutputStream();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            properties.write(USER_PROPERTY);
+            properties.writeBytes(string(namesAndValues[i]));
+            properties.writeBytes(string(namesAndValues[i + 1]));
+        }
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        ByteBuffer length = putVariableByteInteger(ByteBuffer.allocate(4), properties.size());
+        all.write(length.array(), 0, length.position());
+        all.writeBytes(properties.toByteArray());
+        return all.toByteArray();
+    }
+
+    /** CONNECT with Clean Start 1 and without Keep Alive. */
+    PacketWriter connect(SocketChannel to, String clientId, int expirySeconds) throws IOException {
+        byte[] id = string(clientId);
+        begin(to, 0x10, 16 + id.length)
+                .put(string("MQTT"))
+                .put(new byte[] {5, 0x02, 0, 0, 5, SESSION_EXPIRY_INTERVAL})
+                .putInt(expirySeconds)
+                .put(id);
+        return this;
+    }
+
+    /** SUBSCRIBE with packet id 1; {@code properties} as of {@link #userProperties}. */
+    PacketWriter subscribe(SocketChannel to, String topicFilter, int qos, byte[] properties) throws IOException {
+        byte[] filter = string(topicFilter);
+        begin(to, 0x82, 3 + properties.length + filter.length)
+                .putShort((short) 1)
+                .put(properties)
+                .put(filter)
+                .put((byte) qos);
+        return this;
+    }
+
+    /**
+     * PUBLISH.
+     *
+     * @param packetId 0 for QoS 0; any other makes it QoS 1
+     * @param topic as of {@link #string}
+     * @param properties as of {@link #userProperties}
+     */
+    void publish(SocketChannel to, int packetId, byte[] topic, byte[] properties, byte[] payload) throws IOException {
+        int length = topic.length + properties.length + payload.length;
+        if (packetId == 0) {
+            begin(to, 0x30, length).put(topic);
+        } else {
+            begin(to, 0x32, length + 2).put(topic).putShort((short) packetId);
+        }
+        buffer.put(properties).put(payload);
+    }
+
+    void puback(SocketChannel to, short packetId) throws IOException {
+        begin(to, 0x40, 2).putShort(packetId);
+    }
+
+    /** DISCONNECT that ends the session. */
+    PacketWriter disconnect(SocketChannel to) throws IOException {
+        begin(to, 0xE0, 7).put(new byte[] {0, 5, SESSION_EXPIRY_INTERVAL}).putInt(0);
+        return this;
+    }
+
+    /** Writes what is buffered; waits up to 30 s while the socket is full. */
+    void flush() throws IOException {
+        SocketChannel to = channel;
+        if (to == null) {
+            return;
+        }
+        channel = null;
+        buffer.flip();
+        long begin = System.nanoTime();
+        for (to.write(buffer); buffer.hasRemaining(); to.write(buffer)) {
+            if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
+                throw new IOException("Timed out after " + TIMEOUT.toSeconds() + " s: the broker does not read");
+            }
+            LockSupport.parkNanos(RETRY_NANOS);
+        }
+        buffer.clear();
+    }
+
+    private ByteBuffer begin(SocketChannel to, int firstByte, int remainingLength) throws IOException {
+        int bytes = FIXED_HEADER_BYTES + remainingLength;
+        if (!to.equals(channel) || buffer.remaining() < bytes) {
+            flush();
+        }
+        if (buffer.capacity() < bytes) {
+            buffer = ByteBuffer.allocate(bytes);
+        }
+        channel = to;
+        return putVariableByteInteger(buffer.put((byte) firstByte), remainingLength);
+    }
+
+    private static ByteBuffer putVariableByteInteger(ByteBuffer into, int value) {
+        int rest = value;
+        for (; rest >= 0x80; rest >>>= 7) {
+            into.put((byte) (rest | 0x80));
+        }
+        return into.put((byte) rest);
+    }
+}

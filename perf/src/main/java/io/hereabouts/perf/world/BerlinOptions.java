@@ -1,0 +1,120 @@
+package io.hereabouts.perf.world;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.perf.harness.Interrupts;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Range;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Option;
+
+/**
+ * The options of the paper's real-world run: detectors and roads of Berlin publish, and neighborhoods are what
+ * intersects areas of the city.
+ */
+public final class BerlinOptions implements Benchmark.Options {
+
+    private static final double MIN_SHARE = 0.0005;
+    private static final double MAX_SHARE = 0.01;
+    private static final ResolveCase IN_AN_AREA = new ResolveCase(
+            "detectors and roads in an area",
+            true,
+            ResolveCase.Kind.AREA,
+            false,
+            "{\"references\": [REFERENCE], \"categories\": [\"detector\", \"road\"],"
+                    + " \"where\": {\"relation\": \"intersects\"}}",
+            0,
+            "");
+
+    /** A descriptor as JSON, and its entities; at least one. */
+    public record Neighborhood(String descriptor, List<EntityId> entities) {}
+
+    /** The city, its neighborhoods, and the entities that publish, each of which is in a neighborhood. */
+    public record Workload(List<PhysicalEntity> city, List<Neighborhood> neighborhoods, List<EntityId> publishers) {}
+
+    @Option(
+            names = "--data",
+            required = true,
+            defaultValue = "${sys:hereabouts.data}",
+            description = "directory with the data of Berlin; default: the system property hereabouts.data")
+    private Path data = Path.of("");
+
+    @Option(names = "--neighborhoods", description = "neighborhoods of one stage")
+    @Range(max = 100_000)
+    private int neighborhoodCount = 1_000;
+
+    @Option(names = "--publishers", description = "entities that publish")
+    @Range(max = 100_000)
+    private int publisherCount = 592;
+
+    @Option(names = "--rate", description = "publications per second")
+    @Range(max = 1_000_000)
+    private int rate = 50_000;
+
+    @Override
+    public Map<String, String> parameters() {
+        if (!Files.isDirectory(data)) {
+            throw new IllegalArgumentException("--data " + data + ": no such directory");
+        }
+        return Map.of("city", "Berlin");
+    }
+
+    /** Publications per second. */
+    public int rate() {
+        return rate;
+    }
+
+    /** Reads the city, and draws neighborhoods and publishers. */
+    public Workload workload(long seed, Progress progress) throws MeasurementException, InterruptedException {
+        progress.line("reading the city");
+        List<PhysicalEntity> city = CityCopies.of(seed, data).one();
+        progress.line("resolving");
+        Random random = new Random(seed);
+        ResolveQuery.Source queries = new ResolveQuery.Source(seed, city);
+        List<Neighborhood> neighborhoods = new ArrayList<>();
+        try {
+            WorldModel world = new InMemoryWorld(ResolveWorlds.LIMITS);
+            world.apply(ChangeSet.upsert(city));
+            while (neighborhoods.size() < neighborhoodCount) {
+                Interrupts.check();
+                ResolveQuery query =
+                        queries.next(IN_AN_AREA, MIN_SHARE + (MAX_SHARE - MIN_SHARE) * random.nextDouble());
+                List<EntityId> entities =
+                        List.copyOf(world.resolve(query.descriptor()).selected());
+                if (!entities.isEmpty()) {
+                    neighborhoods.add(new Neighborhood(IN_AN_AREA.json(query.reference()), entities));
+                }
+            }
+        } catch (WorldUnavailableException | UnresolvableException e) {
+            throw new MeasurementException("cannot resolve the neighborhoods of Berlin", e);
+        }
+        return new Workload(city, neighborhoods, publishers(neighborhoods, random));
+    }
+
+    private List<EntityId> publishers(List<Neighborhood> neighborhoods, Random random) throws MeasurementException {
+        Set<String> anywhere = new TreeSet<>();
+        neighborhoods.forEach(each -> each.entities().forEach(id -> anywhere.add(id.value())));
+        if (anywhere.size() < publisherCount) {
+            throw new MeasurementException("only " + anywhere.size() + " entities are in a neighborhood, fewer than "
+                    + publisherCount + " publishers");
+        }
+        List<String> shuffled = new ArrayList<>(anywhere);
+        Collections.shuffle(shuffled, random);
+        return shuffled.subList(0, publisherCount).stream().map(EntityId::of).toList();
+    }
+}

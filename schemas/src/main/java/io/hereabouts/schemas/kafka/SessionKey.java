@@ -1,0 +1,43 @@
+package io.hereabouts.schemas.kafka;
+
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A key in the Kafka topic {@code sessions}: UTF-8 text whose parts are separated by U+0000, which no client id has.
+ * Only the edge that made a claim writes values under it, so compaction cannot let a zombie overwrite its successor.
+ *
+ * @param client empty for a checkpoint
+ * @param claim id of the claim, unique among all edges; for a checkpoint, the edge's id
+ * @param part one of the constants, or a prefix among them and a name
+ */
+public record SessionKey(String client, String claim, String part) {
+
+    public static final String CLAIM = "claim";
+    public static final String CURSOR = "cursor";
+    public static final String SUBSCRIPTION_PREFIX = "subscription:";
+    public static final String WILL_PREFIX = "will:";
+    public static final String PAGE_PREFIX = "page:";
+
+    /** The key of an edge's checkpoint. */
+    public static SessionKey checkpoint(String edge) {
+        return new SessionKey("", edge, "checkpoint");
+    }
+
+    /** @throws UndecodableException if the key has not three parts */
+    public static SessionKey parse(byte[] key) throws UndecodableException {
+        String[] parts = new String(key, StandardCharsets.UTF_8).split("\0", 3);
+        if (parts.length < 3) {
+            throw new UndecodableException("key is not client id, claim and part");
+        }
+        return new SessionKey(parts[0], parts[1], parts[2]);
+    }
+
+    public boolean isCheckpoint() {
+        return client.isEmpty();
+    }
+
+    public byte[] bytes() {
+        return String.join("\0", client, claim, part).getBytes(StandardCharsets.UTF_8);
+    }
+}
