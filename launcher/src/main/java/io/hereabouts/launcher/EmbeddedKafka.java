@@ -136,6 +136,9 @@ public final class EmbeddedKafka implements AutoCloseable {
         s.put("transaction.state.log.min.isr", "1");
         s.put("group.initial.rebalance.delay.ms", "0");
         s.put("log.cleaner.dedupe.buffer.size", "8388608");
+        // sized by the kernel, as those of our clients are
+        s.put("socket.send.buffer.bytes", "-1");
+        s.put("socket.receive.buffer.bytes", "-1");
         return s;
     }
 

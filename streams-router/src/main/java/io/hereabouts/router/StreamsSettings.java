@@ -1,7 +1,6 @@
 package io.hereabouts.router;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -20,9 +19,8 @@ public final class StreamsSettings {
 
     /** The settings that a router with this configuration runs under. */
     public static Properties of(RouterConfig config) {
-        Map<String, Object> s = new HashMap<>(config.kafka().settings());
+        Map<String, Object> s = config.kafka().common();
         s.put(StreamsConfig.APPLICATION_ID_CONFIG, config.group());
-        s.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, config.kafka().bootstrapServers());
         s.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, config.threads());
         s.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.ByteArraySerde.class);
         s.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.ByteArraySerde.class);

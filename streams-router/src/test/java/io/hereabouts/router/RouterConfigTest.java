@@ -7,7 +7,9 @@ import io.hereabouts.router.RouterConfig.Guarantee;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Properties;
+import org.apache.kafka.streams.StreamsConfig;
 import org.junit.jupiter.api.Test;
 
 class RouterConfigTest {
@@ -49,6 +51,19 @@ class RouterConfigTest {
                         "\nlinger is PT2S, expected 0 to 1 s",
                         "instanceId is blank",
                         "\nedgeCheckInterval is PT0S, expected at least 1 ms");
+    }
+
+    @Test
+    void shouldLeaveSocketBuffersToTheKernelUnlessSettingsChooseThem() {
+        KafkaConnection kafka = new KafkaConnection("kafka:9092", Map.of("producer.send.buffer.bytes", "1000"));
+        StreamsConfig streams = new StreamsConfig(StreamsSettings.of(RouterConfig.defaults(kafka, TOPICS)));
+
+        assertThat(streams.getMainConsumerConfigs("group", "client", 1))
+                .containsEntry("send.buffer.bytes", -1)
+                .containsEntry("receive.buffer.bytes", -1);
+        assertThat(streams.getProducerConfigs("client"))
+                .containsEntry("send.buffer.bytes", "1000")
+                .containsEntry("receive.buffer.bytes", -1);
     }
 
     @Test

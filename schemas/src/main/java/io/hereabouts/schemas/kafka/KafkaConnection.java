@@ -5,6 +5,7 @@ import java.util.Map;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
@@ -36,10 +37,19 @@ public record KafkaConnection(String bootstrapServers, Map<String, String> setti
         return new KafkaConnection(bootstrapServers, Map.of());
     }
 
-    /** Settings for an admin client or for Kafka Streams. */
+    /** Settings for Kafka Streams, which names its clients itself; a new, mutable map. */
+    public Map<String, Object> common() {
+        Map<String, Object> common = new HashMap<>(settings);
+        common.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
+        // Kafka's fixed sizes turn the kernel's autotuning off; under load even loopback then drops packets.
+        common.putIfAbsent(CommonClientConfigs.SEND_BUFFER_CONFIG, Selectable.USE_DEFAULT_BUFFER_SIZE);
+        common.putIfAbsent(CommonClientConfigs.RECEIVE_BUFFER_CONFIG, Selectable.USE_DEFAULT_BUFFER_SIZE);
+        return common;
+    }
+
+    /** Settings for an admin client. */
     public Map<String, Object> base(String clientId) {
-        Map<String, Object> base = new HashMap<>(settings);
-        base.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
+        Map<String, Object> base = common();
         base.put(CommonClientConfigs.CLIENT_ID_CONFIG, clientId);
         return base;
     }

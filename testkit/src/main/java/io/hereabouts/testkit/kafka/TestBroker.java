@@ -29,6 +29,8 @@ final class TestBroker implements AutoCloseable {
             Map.entry("group.initial.rebalance.delay.ms", "0"),
             Map.entry("group.min.session.timeout.ms", "500"),
             Map.entry("num.network.threads", "1"),
+            Map.entry("socket.send.buffer.bytes", "-1"),
+            Map.entry("socket.receive.buffer.bytes", "-1"),
             Map.entry("metric.reporters", ""),
             Map.entry("auto.create.topics.enable", "false"),
             Map.entry("message.max.bytes", "17825792"));
