@@ -46,6 +46,17 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-haproxy</artifactId>
+      <exclusions>
+        <!-- the rest of Netty must be HiveMQ's own: a copy in the extension's jar would hide it -->
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>com.hivemq</groupId>
       <artifactId>hivemq-community-edition-embedded</artifactId>
       <!-- by the launcher, or by the HiveMQ that the extension is installed in -->
@@ -131,6 +142,29 @@
                       <file>src/main/extension/com.hivemq.extension.sdk.api.ExtensionMain</file>
                     </transformer>
                   </transformers>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>agent</classifier>
+                  <includes>
+                    <include>**/StorageLayout.class</include>
+                  </includes>
+                  <archive>
+                    <manifestEntries>
+                      <Premain-Class>io.hereabouts.bridge.hivemq.internal.StorageLayout</Premain-Class>
+                    </manifestEntries>
+                  </archive>
                 </configuration>
               </execution>
             </executions>

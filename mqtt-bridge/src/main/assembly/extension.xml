@@ -10,6 +10,12 @@
       <source>${project.build.directory}/extension/hereabouts.jar</source>
     </file>
     <file>
+      <source>${project.build.directory}/${project.build.finalName}-agent.jar</source>
+      <!-- HiveMQ would take a jar beside the first for a part of the extension -->
+      <outputDirectory>agent</outputDirectory>
+      <destName>storage-layout.jar</destName>
+    </file>
+    <file>
       <source>src/main/extension/hivemq-extension.xml</source>
       <filtered>true</filtered>
     </file>

@@ -41,6 +41,7 @@ final class StandaloneHivemq implements AutoCloseable {
             "/com/password4j/",
             "/jackson/dataformat/",
             "/org/yaml/",
+            "/netty-codec-haproxy",
             "/org/lz4/");
 
     private final int port;
@@ -52,8 +53,8 @@ final class StandaloneHivemq implements AutoCloseable {
         this.process = process;
     }
 
-    /** Installs HiveMQ with the extension and starts it; returns at once. */
-    static StandaloneHivemq install(Path home, Map<String, String> settings) throws IOException {
+    /** Installs HiveMQ with the extension and starts it in its home with these JVM options; returns at once. */
+    static StandaloneHivemq install(Path home, Map<String, String> settings, String... options) throws IOException {
         int port = Ports.free();
         Files.createDirectories(home.resolve("conf"));
         Files.writeString(
@@ -78,7 +79,7 @@ final class StandaloneHivemq implements AutoCloseable {
                         + settings.entrySet().stream()
                                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                                 .collect(Collectors.joining("\n")));
-        return new StandaloneHivemq(port, run(home));
+        return new StandaloneHivemq(port, run(home, List.of(options)));
     }
 
     /** Starts it again, as a supervisor would. */
@@ -108,13 +109,14 @@ final class StandaloneHivemq implements AutoCloseable {
         process.close();
     }
 
-    private static ChildProcess run(Path home) {
+    private static ChildProcess run(Path home, List<String> options) {
         String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> BROUGHT_BY_THE_EXTENSION.stream().noneMatch(entry::contains))
                 .collect(Collectors.joining(File.pathSeparator));
         return Jvm.of("hivemq", "com.hivemq.HiveMQServer")
                 .small(256)
                 .options(List.of("-Dhivemq.home=" + home))
+                .options(options)
                 .classPath(classPath)
                 .workingDirectory(home)
                 .start();

@@ -20,6 +20,8 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Disk;
+import io.hereabouts.testkit.process.HaProxy;
 import io.hereabouts.testkit.process.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
@@ -193,6 +195,59 @@ class StandaloneHivemqIT {
                     .until(() -> hivemq.process().output().contains("waits: Kafka at 127.0.0.1:" + kafkaPort));
 
             assertThat(hivemq.process().terminate(STOP)).isEqualTo(ChildProcess.SIGTERM_EXIT_CODE);
+        }
+    }
+
+    /** As in docker-compose.yml. */
+    @Test
+    void shouldRunBehindHaProxyAndTakeLittleDiskSpaceWithTheAgent() throws Exception {
+        Path home = directory.resolve("hivemq");
+        Path file = Files.writeString(
+                directory.resolve("security.yaml"),
+                "users: {alice: {password: '" + PasswordHash.of("secret") + "', roles: [chat]}}\n"
+                        + "roles: {chat: {publish: [{topics: chat/#}], subscribe: [{topics: chat/#}]}}\n");
+        try (EmbeddedKafka kafka = kafka(0);
+                StandaloneHivemq hivemq = StandaloneHivemq.install(
+                        home,
+                        Map.of(
+                                "kafka.bootstrap-servers", kafka.bootstrapServers(),
+                                "security.file", file.toString(),
+                                "mqtt.proxy-protocol", "true"),
+                        "-javaagent:extensions/hereabouts/agent/storage-layout.jar");
+                HaProxy haproxy =
+                        HaProxy.start(HaProxy.Header.PROXY_V2, List.of(HaProxy.Backend.unchecked(hivemq.port())))) {
+            awaitListening(hivemq);
+            MqttTestClient guesser = MqttTestClient.builder(haproxy.port(), "guesser")
+                    .credentials("alice", "wrong")
+                    .configure(options ->
+                            options.transportConfig().localAddress("127.0.0.7").applyTransportConfig())
+                    .build();
+            assertThat(guesser.tryConnect()).isEqualTo(0x86);
+            await().untilAsserted(() -> assertThat(hivemq.process().output()).contains(" address=127.0.0.7 "));
+
+            MqttTestClient alice = MqttTestClient.builder(haproxy.port(), "alice")
+                    .credentials("alice", "secret")
+                    .build()
+                    .connect();
+            for (int i = 0; i < 300; i++) {
+                alice.blocking()
+                        .publish(MqttPackets.message("chat/" + i, MqttQos.AT_LEAST_ONCE, "x")
+                                .extend()
+                                .retain(true)
+                                .build());
+            }
+            assertThat(Disk.allocatedMegabytes(home.resolve("data"))).isLessThan(50);
+
+            hivemq.process().kill();
+            hivemq.restart();
+            awaitListening(hivemq);
+            try (MqttTestClient late = MqttTestClient.builder(haproxy.port(), "late")
+                    .credentials("alice", "secret")
+                    .build()) {
+                late.connect().subscribe("chat/#", MqttQos.AT_LEAST_ONCE);
+                await().atMost(STOP)
+                        .untilAsserted(() -> assertThat(late.payloads()).hasSize(300));
+            }
         }
     }
 

@@ -88,6 +88,10 @@ final class SecuredStack implements AutoCloseable {
 
     /** @param stack closed with this */
     SecuredStack(Path directory, EdgeStack stack) {
+        this(directory, stack, false);
+    }
+
+    SecuredStack(Path directory, EdgeStack stack, boolean proxyProtocol) {
         this.stack = stack;
         this.pipeline = stack.pipeline();
         this.directory = directory;
@@ -116,7 +120,8 @@ final class SecuredStack implements AutoCloseable {
                         MqttListener.SECURE_WEBSOCKET, 0),
                 "/spatial",
                 Optional.of(tls),
-                0);
+                0,
+                proxyProtocol);
         this.edge = stack.edge("secured", b -> b.listen(listeners)
                 .sessions(Optional.of(directory.resolve("data")))
                 .security(security()));
@@ -205,7 +210,7 @@ final class SecuredStack implements AutoCloseable {
                 .build();
     }
 
-    private UnaryOperator<Mqtt5ClientBuilder> by(MqttListener kind, @Nullable Store key) {
+    UnaryOperator<Mqtt5ClientBuilder> by(MqttListener kind, @Nullable Store key) {
         return builder -> {
             Mqtt5ClientBuilder next = builder.serverPort(port(kind));
             if (kind == MqttListener.WEBSOCKET || kind == MqttListener.SECURE_WEBSOCKET) {

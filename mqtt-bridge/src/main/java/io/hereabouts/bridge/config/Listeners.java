@@ -22,9 +22,15 @@ import java.util.stream.Collectors;
  * @param path URL path of MQTT over WebSocket
  * @param tls needed if one of the listeners is encrypted
  * @param maxConnections connections that all listeners take together; 0 for any number
+ * @param proxyProtocol whether each connection has to begin with a PROXY header, which names the client's address
  */
 public record Listeners(
-        String host, Map<MqttListener, Integer> ports, String path, Optional<Tls> tls, int maxConnections) {
+        String host,
+        Map<MqttListener, Integer> ports,
+        String path,
+        Optional<Tls> tls,
+        int maxConnections,
+        boolean proxyProtocol) {
 
     /**
      * The edge's side of TLS, and whether clients have to show a certificate.
@@ -60,7 +66,7 @@ public record Listeners(
 
     /** MQTT over TCP, unencrypted. */
     public static Listeners tcp(String host, int port) {
-        return new Listeners(host, Map.of(MqttListener.TCP, port), "/mqtt", Optional.empty(), 0);
+        return new Listeners(host, Map.of(MqttListener.TCP, port), "/mqtt", Optional.empty(), 0, false);
     }
 
     /**
@@ -86,7 +92,8 @@ public record Listeners(
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("; ", problems));
         }
-        return new Listeners(mqtt.host(), ports, mqtt.websocket().path(), tls, mqtt.maxConnections());
+        return new Listeners(
+                mqtt.host(), ports, mqtt.websocket().path(), tls, mqtt.maxConnections(), mqtt.proxyProtocol());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.hivemq;
 import com.hivemq.extension.sdk.api.packets.publish.AckReasonCode;
 import com.hivemq.extension.sdk.api.services.Services;
 import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
@@ -65,6 +66,10 @@ public final class Interceptors {
      * @throws IllegalStateException if HiveMQ does not answer
      */
     public void register(Admitting admitting) {
+        if (runtime.config().mqtt().listeners().proxyProtocol()) {
+            runtime.own(HiveMqInternals.requireProxyHeader(
+                    () -> runtime.metrics().refused("connection", "no_proxy_header")));
+        }
         broker.start();
         runtime.own(broker.watchDiscards(
                 (receiver, qos, cause) -> outboxes.discarded(receiver, qos, DropReason.BROKER_QUEUE, cause)));

@@ -58,7 +58,7 @@ public final class EdgeMetrics {
                 "will_second_entity will_bad_entity will_unknown_entity will_too_large will_retained_full"
                         + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
                         + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug");
-        refusals("connection", "expired not_admitted acl_changed slow taken_over takeover too_large");
+        refusals("connection", "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header");
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized too_large unknown_entity retained_full kafka_down"

@@ -107,6 +107,10 @@ public interface StackSettings {
         @WithDefault("0")
         int maxConnections();
 
+        /** Whether each connection has to begin with a PROXY header, version 1 or 2, as load balancers send it. */
+        @WithDefault("false")
+        boolean proxyProtocol();
+
         /** Where the broker keeps messages without entity; sessions are in Kafka in any case. */
         @WithDefault("file")
         Persistence persistence();

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.hivemq.internal;
 
 import com.hivemq.HiveMQServer;
 import com.hivemq.configuration.service.InternalConfigurations;
+import com.hivemq.extension.sdk.api.services.Services;
 import com.hivemq.persistence.clientqueue.ClientQueuePersistenceSerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +21,6 @@ public final class HiveMqInternals {
     private static final int GRACE_MILLIS = 1_000;
 
     private static final int GRACE_MILLIS_IN_MEMORY = 50;
-
-    /**
-     * Into how many databases HiveMQ divides each kind of data; opening its own 64 takes seconds. Must never change.
-     */
-    private static final int BUCKETS = 16;
 
     private static final int BUCKETS_IN_MEMORY = 64;
 
@@ -51,9 +47,22 @@ public final class HiveMqInternals {
     public static void configurePersistence(boolean inMemory) {
         InternalConfigurations.PERSISTENCE_SHUTDOWN_GRACE_PERIOD_MSEC.set(
                 inMemory ? GRACE_MILLIS_IN_MEMORY : GRACE_MILLIS);
-        int buckets = inMemory ? BUCKETS_IN_MEMORY : BUCKETS;
-        InternalConfigurations.PERSISTENCE_BUCKET_COUNT.set(buckets);
-        InternalConfigurations.PAYLOAD_PERSISTENCE_BUCKET_COUNT.set(buckets);
+        if (inMemory) {
+            InternalConfigurations.PERSISTENCE_BUCKET_COUNT.set(BUCKETS_IN_MEMORY);
+            InternalConfigurations.PAYLOAD_PERSISTENCE_BUCKET_COUNT.set(BUCKETS_IN_MEMORY);
+        } else {
+            StorageLayout.apply();
+        }
+    }
+
+    /**
+     * Makes all listeners require a PROXY header of each new connection, until the result is closed; to be called in an
+     * {@code extensionStart} only.
+     *
+     * @param onRefusal runs for each connection that is closed because it begins otherwise; must not block
+     */
+    public static AutoCloseable requireProxyHeader(Runnable onRefusal) {
+        return NewChannels.watch(Services.metricRegistry(), channel -> ProxyHeaderHandler.install(channel, onRefusal));
     }
 
     /**

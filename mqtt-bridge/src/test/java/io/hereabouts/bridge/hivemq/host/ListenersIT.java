@@ -91,7 +91,8 @@ class ListenersIT {
                 "/mqtt",
                 Optional.of(
                         new Listeners.Tls(server, TestKeys.PASSWORD, Optional.of(clients), ClientCertificate.REQUIRED)),
-                0);
+                0,
+                false);
         try (EmbeddedBroker broker = start(directory, listeners, admin)) {
             assertThat(broker).isNotNull();
             MqttTestClient known = client(admin.port(), trust, sensor);
@@ -107,7 +108,8 @@ class ListenersIT {
     @Test
     void shouldRefuseConnectionsBeyondTheLimitWithQuotaExceeded(@TempDir Path directory) throws Exception {
         Admin admin = new Admin();
-        Listeners listeners = new Listeners("localhost", Map.of(MqttListener.TCP, 0), "/mqtt", Optional.empty(), 2);
+        Listeners listeners =
+                new Listeners("localhost", Map.of(MqttListener.TCP, 0), "/mqtt", Optional.empty(), 2, false);
         try (EmbeddedBroker broker = start(directory, listeners, admin)) {
             assertThat(broker).isNotNull();
             MqttTestClient first = MqttTestClient.connected(admin.port(), "first");

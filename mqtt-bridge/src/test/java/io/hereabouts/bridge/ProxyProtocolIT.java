@@ -1,0 +1,120 @@
+package io.hereabouts.bridge;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.hereabouts.bridge.security.Audit;
+import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.HaProxy;
+import io.hereabouts.testkit.process.HaProxy.Backend;
+import io.hereabouts.testkit.process.HaProxy.Header;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
+
+/** An edge with {@code mqtt.proxy-protocol} behind a real HAProxy. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ProxyProtocolIT {
+
+    private static final int BAD_PASSWORD = 0x86;
+    private static final int RATE_EXCEEDED = 0x9F;
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger(Audit.LOGGER);
+    private final ListAppender<ILoggingEvent> audit = new ListAppender<>();
+    private SecuredStack secured;
+
+    @BeforeAll
+    void start(@TempDir Path directory) {
+        secured = new SecuredStack(directory, new EdgeStack(), true);
+        audit.list = new CopyOnWriteArrayList<>();
+        audit.start();
+        logger.addAppender(audit);
+    }
+
+    @AfterAll
+    void stop() {
+        logger.detachAppender(audit);
+        secured.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(MqttListener.class)
+    void shouldAuditTheAddressOfTheClientOnEveryListener(MqttListener kind) throws Exception {
+        for (Header header : List.of(Header.PROXY_V1, Header.PROXY_V2)) {
+            String id = kind + "-" + header;
+            try (HaProxy haproxy = before(kind, header);
+                    MqttTestClient right = client(haproxy, kind, id, "secret")) {
+                assertThat(right.tryConnect()).isZero();
+                // the audit log leaves out lines for the rest of a second in which there were many
+                await().untilAsserted(() -> {
+                    assertThat(client(haproxy, kind, id, "wrong").tryConnect()).isEqualTo(BAD_PASSWORD);
+                    assertThat(audit.list)
+                            .extracting(ILoggingEvent::getFormattedMessage)
+                            .anyMatch(line -> line.contains(id) && line.contains(" address=127.0.0.7 "));
+                });
+            }
+        }
+    }
+
+    @Test
+    void shouldLockOutOnlyTheClientWithTheWrongPasswords() throws Exception {
+        try (HaProxy haproxy = before(MqttListener.TCP, Header.PROXY_V2)) {
+            await().pollInterval(Duration.ofMillis(1))
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> login(haproxy.port(), "127.0.0.66", "wrong") == RATE_EXCEEDED);
+
+            // more than one address earns back meanwhile
+            for (int i = 0; i < 10; i++) {
+                assertThat(login(haproxy.port(), "127.0.0.8", "wrong")).isEqualTo(BAD_PASSWORD);
+            }
+            assertThat(login(haproxy.port(), "127.0.0.8", "secret")).isZero();
+        }
+    }
+
+    @Test
+    void shouldCloseAConnectionWithoutHeaderButStayReady() throws Exception {
+        assertThat(login(secured.port(MqttListener.TCP), "127.0.0.1", "secret")).isEqualTo(-1);
+
+        await().untilAsserted(() -> assertThat(secured.edge.notReady()).isEmpty());
+        assertThat(secured.refused("connection", "no_proxy_header")).isEqualTo(1);
+    }
+
+    private HaProxy before(MqttListener kind, Header header) throws InterruptedException {
+        return HaProxy.start(header, List.of(Backend.unchecked(secured.port(kind))));
+    }
+
+    private MqttTestClient client(HaProxy haproxy, MqttListener kind, String id, String password) {
+        return MqttTestClient.builder(haproxy.port(), id)
+                .credentials("alice", password)
+                .configure(options -> secured.by(kind, null)
+                        .apply(options)
+                        .serverPort(haproxy.port())
+                        .transportConfig()
+                        .localAddress("127.0.0.7")
+                        .applyTransportConfig())
+                .build();
+    }
+
+    /** The reason code of the CONNACK; -1 if there is none. */
+    private static int login(int port, String from, String password) throws IOException {
+        try (RawMqtt client = new RawMqtt(port, from)) {
+            client.connect(from.getBytes(UTF_8), "alice", password, new byte[0]);
+            return client.reason();
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package io.hereabouts.testkit.process;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.IntPredicate;
+
+/**
+ * A real HAProxy on a free port of 127.0.0.1, which hands TCP connections to its backends in turn. A backend that
+ * refuses a connection is skipped. It ends on {@link #close}, or with this JVM. Thread-safe.
+ */
+public final class HaProxy implements AutoCloseable {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final long POLL_MILLIS = 20;
+
+    private static final String CONFIG =
+            """
+            global
+                maxconn 2000
+            defaults
+                mode tcp
+                timeout connect 5s
+                timeout check 5s
+                timeout client 1h
+                timeout server 1h
+            listen backends
+                bind 127.0.0.1:%d
+                balance roundrobin
+                retries 3
+                option redispatch 1
+                option httpchk GET /health/ready
+                default-server inter 200ms rise 1 fall 1 %s
+            %s
+            frontend status
+                mode http
+                bind 127.0.0.1:%d
+                http-request return status 200 content-type text/plain lf-string %%[nbsrv(backends)]
+            """;
+
+    /**
+     * A server on 127.0.0.1.
+     *
+     * @param httpPort where {@code /health/ready} is asked five times a second; empty: the server counts as ready
+     */
+    public record Backend(int port, OptionalInt httpPort) {
+
+        /** One that gets connections only while it is ready. */
+        public static Backend checked(int port, int httpPort) {
+            return new Backend(port, OptionalInt.of(httpPort));
+        }
+
+        public static Backend unchecked(int port) {
+            return new Backend(port, OptionalInt.empty());
+        }
+    }
+
+    /** What precedes the client's bytes on each connection to a backend. */
+    public enum Header {
+        NONE(""),
+        PROXY_V1("send-proxy"),
+        PROXY_V2("send-proxy-v2");
+
+        private final String option;
+
+        Header(String option) {
+            this.option = option;
+        }
+    }
+
+    private final Process process;
+    private final int port;
+    private final Http status;
+
+    private HaProxy(Process process, int port, Http status) {
+        this.process = process;
+        this.port = port;
+        this.status = status;
+    }
+
+    /**
+     * Starts it, and waits until it listens. A backend counts as ready until its first check has failed.
+     *
+     * @throws IllegalStateException if it does not start; its reasons are on standard error
+     * @throws UncheckedIOException if HAProxy is not installed
+     */
+    public static HaProxy start(Header header, List<Backend> backends) throws InterruptedException {
+        int port = Ports.free();
+        int statusPort = Ports.free();
+        StringBuilder servers = new StringBuilder();
+        for (Backend backend : backends) {
+            servers.append("    server port-%1$d 127.0.0.1:%1$d".formatted(backend.port()));
+            backend.httpPort().ifPresent(http -> servers.append(" check port ").append(http));
+            servers.append('\n');
+        }
+        try {
+            Path config = Files.createTempFile("hereabouts-haproxy", ".cfg");
+            try {
+                Files.writeString(config, CONFIG.formatted(port, header.option, servers, statusPort));
+                Process process = new ProcessBuilder(program(), "-db", "-f", config.toString())
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+                Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+                HaProxy started = new HaProxy(process, port, new Http(statusPort));
+                started.await(ready -> true, "to listen");
+                return started;
+            } finally {
+                Files.delete(config);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot start HAProxy, which ./verify installs: " + e.getMessage(), e);
+        }
+    }
+
+    /** Has HAProxy check a configuration file; a warning is a failure. */
+    public static Command.Result check(Path config) {
+        return Command.run(
+                List.of(program(), "-c", "-dW", "-f", config.toAbsolutePath().toString()));
+    }
+
+    /** Where clients connect. */
+    public int port() {
+        return port;
+    }
+
+    /** Waits up to a minute until exactly so many backends count as ready. */
+    public void awaitReadyBackends(int count) throws InterruptedException {
+        await(ready -> ready == count, "to have " + count + " ready backends");
+    }
+
+    /** Kills it, which closes all connections. */
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    private void await(IntPredicate readyBackends, String what) throws InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (readyBackends().stream().noneMatch(readyBackends)) {
+            if (!process.isAlive()) {
+                throw new IllegalStateException("HAProxy exited with code " + process.exitValue());
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new IllegalStateException(
+                        "Timed out after " + TIMEOUT.toSeconds() + " s waiting for HAProxy " + what);
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Empty while it does not answer. */
+    private OptionalInt readyBackends() throws InterruptedException {
+        try {
+            return OptionalInt.of(Integer.parseInt(status.get("/").body()));
+        } catch (IOException e) {
+            return OptionalInt.empty();
+        }
+    }
+
+    /** Debian's is not on the path of ordinary users. */
+    private static String program() {
+        return Files.isExecutable(Path.of("/usr/sbin/haproxy")) ? "/usr/sbin/haproxy" : "haproxy";
+    }
+}
