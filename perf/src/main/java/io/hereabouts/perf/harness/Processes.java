@@ -74,7 +74,10 @@ public final class Processes {
     }
 
     private static Jvm measured(Component component) {
-        return jvm(component).options(MEASURED_OPTIONS).options(inheritedOptions());
+        List<String> collector = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.matches("-XX:\\+Use\\w+GC"))
+                .toList();
+        return jvm(component).options(MEASURED_OPTIONS).options(collector).options(inheritedOptions());
     }
 
     private static Jvm small(Component component) {
