@@ -38,6 +38,9 @@ services:
       KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1
       KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 1
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
+      # sized by the kernel
+      KAFKA_SOCKET_SEND_BUFFER_BYTES: "-1"
+      KAFKA_SOCKET_RECEIVE_BUFFER_BYTES: "-1"
     ports:
       - "${BIND_ADDRESS:-127.0.0.1}:${KAFKA_PORT:-29092}:29092"
     volumes:
@@ -105,6 +108,7 @@ services:
         condition: service_completed_successfully
     restart: unless-stopped
 
+  # as many as you like, up to 16: --scale edge=3
   edge:
     image: hereabouts-edge
     pull_policy: never
@@ -112,16 +116,34 @@ services:
       context: .
       dockerfile: docker/Dockerfile
       target: edge
-    environment: *settings
+    environment:
+      <<: *settings
+      HEREABOUTS_BRIDGE_TOPICS: "#"
+      HEREABOUTS_MQTT_PROXY_PROTOCOL: "true"
+      JAVA_OPTS: ${HEREABOUTS_JAVA_OPTS:-}
     stop_grace_period: 30s
-    ports:
-      - "${BIND_ADDRESS:-127.0.0.1}:${MQTT_PORT:-1883}:1883"
-      - "${BIND_ADDRESS:-127.0.0.1}:${WEBSOCKET_PORT:-8000}:8000"
     volumes:
+      # each container takes a directory of its own in it, with its edge id: docker/edge/run
       - edge-data:/opt/hivemq/data
     depends_on:
       topics:
         condition: service_completed_successfully
+    restart: unless-stopped
+
+  # the only way to the edges, which it finds by DNS
+  haproxy:
+    image: haproxy:3.2
+    ports:
+      - "${BIND_ADDRESS:-127.0.0.1}:${MQTT_PORT:-1883}:1883"
+      - "${BIND_ADDRESS:-127.0.0.1}:${WEBSOCKET_PORT:-8000}:8000"
+    volumes:
+      - ./docker/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
+      - ./docker/health:/usr/local/bin/health:ro
+    healthcheck:
+      test: ["CMD", "/usr/local/bin/health"]
+      interval: 5s
+      timeout: 10s
+      start_period: 120s
     restart: unless-stopped
 
   # run --rm cli COMMAND: the files of FILES, by default this directory, are in its working directory

@@ -12,6 +12,8 @@ RUN groupadd --system --gid 10001 hereabouts \
     && useradd --system --uid 10001 --gid 10001 --home-dir /var/lib/hereabouts --create-home hereabouts
 COPY hereabouts docker/health /opt/hereabouts/
 COPY --from=build /src/cli/target/hereabouts/lib /opt/hereabouts/cli/target/quick/hereabouts/lib
+# the first run writes the archive for class data sharing
+RUN /opt/hereabouts/hereabouts --version
 USER hereabouts
 WORKDIR /var/lib/hereabouts
 # Java prints in the encoding of the locale
@@ -23,7 +25,7 @@ ENTRYPOINT ["/opt/hereabouts/hereabouts"]
 FROM hivemq/hivemq-ce:2025.5 AS edge
 COPY --from=build /extension/hereabouts /opt/hivemq/extensions/hereabouts
 COPY docker/edge/config.xml docker/edge/logback.xml /opt/hivemq/conf/
-COPY docker/health /opt/hereabouts/health
+COPY docker/health docker/edge/run /opt/hereabouts/
 # The bridge authenticates clients, not HiveMQ's allow-all extension: without the bridge all are refused. HiveMQ's
 # remote JMX is unauthenticated.
 ENV HIVEMQ_ALLOW_ALL_CLIENTS=false \
@@ -33,6 +35,7 @@ ENV HIVEMQ_ALLOW_ALL_CLIENTS=false \
 USER 10000
 EXPOSE 1883 8000 9400
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["/opt/hereabouts/health"]
+CMD ["/opt/hereabouts/run", "/opt/hivemq/bin/run.sh"]
 
 # An image of its own: GDAL brings over a hundred packages, which the servers do not need.
 FROM hereabouts AS cli
