@@ -262,7 +262,7 @@ class WorldCommandsIT {
     @Order(30)
     void shouldResolve() throws Exception {
         assertThat(kafka("resolve", "--dry-run", path("near.json")).out())
-                .contains("stage 0: 1 entities, selected", "  d1");
+                .contains("stage 0: 1 entity, selected", "  d1");
         assertThat(kafka("resolve", path("near.json"), "--json")
                         .json()
                         .path("selected")

@@ -44,6 +44,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -150,6 +151,7 @@ class EdgeKillIT {
     }
 
     @Test
+    @Tag("chaos")
     void shouldResumeASessionOnAnotherEdgeAndDeliverNothingAgainWhenTheKilledOneReturns() throws Exception {
         ChildProcess victim = edge("victim", 0);
         int otherPort = inProcess("other").port();

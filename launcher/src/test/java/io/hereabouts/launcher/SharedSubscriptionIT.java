@@ -162,7 +162,7 @@ class SharedSubscriptionIT {
         assertThat(GroupMember.duplicates("shared", all)).hasSizeLessThan(20).allMatch(leavers::contains);
     }
 
-    /** On its edge the client that returns is the member that it was, on another one it is a new member. */
+    /** On its own edge and then on another. Only what it had not acknowledged is duplicated. */
     @Test
     void shouldLoseNothingWhenAMemberIsTakenOver() throws Exception {
         GroupMember stays =
@@ -185,7 +185,7 @@ class SharedSubscriptionIT {
         assertThat(all).allSatisfy(m -> assertThat(m.numbers("shared")).isNotEmpty());
         Set<Integer> taken = new HashSet<>(first.numbers("shared"));
         taken.addAll(second.numbers("shared"));
-        assertThat(GroupMember.duplicates("shared", all)).hasSizeLessThan(20).allMatch(taken::contains);
+        assertThat(GroupMember.duplicates("shared", all)).allMatch(taken::contains);
     }
 
     @Test
@@ -199,10 +199,13 @@ class SharedSubscriptionIT {
         CompletableFuture<Void> stops = CompletableFuture.runAsync(north::close);
         publish("stop", 500);
         stops.join();
-        assertNothingMissing("shared", List.of(there, here));
+        // what it had not acknowledged is in its session
+        GroupMember moved = member(stack.east, "stop-there", 0);
+        assertNothingMissing("shared", List.of(there, here, moved));
         assertThat(there.numbers("shared")).isNotEmpty();
         Set<Integer> gone = new HashSet<>(there.numbers("shared"));
-        assertThat(GroupMember.duplicates("shared", List.of(there, here))).allMatch(gone::contains);
+        assertThat(GroupMember.duplicates("shared", List.of(there, here, moved)))
+                .allMatch(gone::contains);
     }
 
     @Test

@@ -43,6 +43,11 @@ final class TwoEdges implements AutoCloseable {
     private final Path directory;
 
     TwoEdges(Path directory) throws Exception {
+        this(directory, EXPIRY);
+    }
+
+    /** @param expiry after which the resolver removes a silent edge */
+    TwoEdges(Path directory, Duration expiry) throws Exception {
         this.directory = directory;
         try {
             TestKafka broker = started.add(TestKafka.shared());
@@ -57,7 +62,7 @@ final class TwoEdges implements AutoCloseable {
             InMemoryWorld world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
             world.apply(ChangeSet.upsert(CITY.entities()));
             started.add(
-                    Resolver.launch(ResolverConfig.withDefaults(kafka, topics).withEdgeExpiry(EXPIRY), world, meters));
+                    Resolver.launch(ResolverConfig.withDefaults(kafka, topics).withEdgeExpiry(expiry), world, meters));
             east = started.add(edge("east", kafka));
             west = started.add(edge("west", kafka));
             proxy = started.add(FaultProxy.to("127.0.0.1", east.port()));

@@ -22,7 +22,6 @@ import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.bridge.session.SessionFeatures;
 import io.hereabouts.bridge.session.SessionTopic;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
@@ -85,9 +84,9 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var consumer = new DeliveryConsumer(runtime, sessionTopic.checkpoint());
         var dispatcher = new DeliveryDispatcher(
                 table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
-        var features = new SessionFeatures(
+        var features = new Sessions.Features(
                 table, subscriptions, dispatcher, shared, new WillWriter(runtime, publishing), List.of(statuses));
-        var sessions = new Sessions(runtime, sessionTopic, features, broker, producers.kafkaDown());
+        var sessions = new Sessions(runtime, sessionTopic, features, broker, producers.kafkaDown(), member.isNew());
         var subscribing = new SubscriptionService(
                 runtime, producers.kafkaDown(), subscriptions, sessions.storage(), List.of(statuses, retained));
 

@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,6 +123,7 @@ class BridgedMessagesIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldRetainTheSameOnAllEdgesWhenTwoRetainAtOnce() {
         List<Edge> edges = new ArrayList<>(List.of(edge("east"), edge("west")));
         List<MqttTestClient> clients =
@@ -164,6 +166,7 @@ class BridgedMessagesIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldDropRetainedMessagesThatWereClearedDuringALongDowntime(@TempDir Path directory) throws Exception {
         UnaryOperator<EdgeConfig.Builder> persistent =
                 b -> b.bridge(BridgedTopics.of(List.of("chat/#"))).sessions(Optional.of(directory.resolve("mqtt")));
@@ -182,7 +185,7 @@ class BridgedMessagesIT {
         MqttTestClient back = stack.client(stack.edge("away", persistent), "back");
         back.subscribe("chat/#", QOS_1);
         back.publish("chat/live", QOS_1, "live");
-        await().untilAsserted(() -> assertThat(back.payloads()).contains("live"));
+        await().untilAsserted(() -> assertThat(back.payloads()).contains("new", "live"));
         assertThat(back.payloads()).containsExactlyInAnyOrder("new", "live");
     }
 

@@ -360,7 +360,7 @@ class DeliveryIT {
     @Test
     void shouldBoundTheBuffersOfAllSlowConsumersAndServeTheOthers() throws Exception {
         pipeline.define(N, "x");
-        Edge edge = edge(10, 1_000, 40_000, false);
+        Edge edge = edge(10, 1_000, 20_000, false);
         List<MqttTestClient> stalled = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             MqttTestClient reader = reader(edge, "stalled-" + i);
@@ -378,7 +378,7 @@ class DeliveryIT {
         assertThat(stack.count("hereabouts.edge.dropped", "reason", "client_queue_full"))
                 .isPositive();
         assertThat(stack.registry.get("hereabouts.edge.pending.bytes").gauge().value())
-                .isLessThan(2 * 40_000);
+                .isLessThan(2 * 20_000);
         stalled.forEach(reader -> reader.disconnect());
     }
 
@@ -430,9 +430,7 @@ class DeliveryIT {
         MqttTestClient client = stack.client(stack.edge("e"), "c");
         client.subscribe("t", QOS_1);
         await().until(() -> pipeline.interests().size() == 1);
-        String[] forged = {
-            "k", "1", "neighborhood-id", "forged", "publication-id", "forged", "$hereabouts", "1;1", "k", "2", "k", "1"
-        };
+        String[] forged = {"k", "1", "neighborhood-id", "forged", "publication-id", "forged", "k", "2", "k", "1"};
         client.publish("t", QOS_1, "plain", forged);
         List<String> spatial = new ArrayList<>(List.of(forged));
         spatial.addAll(List.of("entity", "x"));
@@ -442,9 +440,8 @@ class DeliveryIT {
             assertThat(propertyValues(publish, "k")).containsExactly("1", "2", "1");
             assertThat(propertyValues(publish, "neighborhood-id")).isEmpty();
             assertThat(propertyValues(publish, "publication-id")).doesNotContain("forged");
-            assertThat(propertyValues(publish, "$hereabouts")).isEmpty();
         }
-        assertThat(stack.count("hereabouts.edge.stripped")).isEqualTo(6);
+        assertThat(stack.count("hereabouts.edge.stripped")).isEqualTo(4);
     }
 
     @Test

@@ -10,10 +10,9 @@ import static org.awaitility.Awaitility.await;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.InterestRequest;
-import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.record.Framing;
 import java.io.IOException;
@@ -25,8 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,7 +67,7 @@ class EdgeStartIT {
     }
 
     @Test
-    void shouldLeaveNoLeaseAfterAFailedStartUnlessAnEarlierRunHadIt(@TempDir Path directory) throws Exception {
+    void shouldLeaveNoLeaseAfterAFailedStart(@TempDir Path directory) throws Exception {
         // HiveMQ cannot make its directories in a file, which is noticed after the lease is taken
         Files.createFile(directory.resolve("mqtt"));
         try (EdgeStack stack = new EdgeStack();
@@ -81,26 +78,17 @@ class EdgeStartIT {
             assertThatThrownBy(() -> stack.persistentEdge(directory)).isInstanceOf(UncheckedIOException.class);
             assertThat(stack.table(stack.topics.edges())).isEmpty();
             await().until(() -> admin.partitionsOf(deliveries).isEmpty());
-
-            try (EdgesLog log = new EdgesLog(stack.kafka, "earlier", stack.topics)) {
-                var unused = log.write(
-                        Keys.lease(edge), Framing.encode(new EdgeLease("h", deliveries, 1, 0L, 1, "earlier")));
-            }
-            assertThatThrownBy(() -> stack.persistentEdge(directory)).isInstanceOf(UncheckedIOException.class);
-            assertThat(stack.table(stack.topics.edges())).containsOnlyKeys("e");
-            assertThat(admin.partitionsOf(deliveries)).isPresent();
         }
     }
 
     private static void writeOrphans(EdgeStack stack, String edge) throws Exception {
         Interest interest = new Interest(neighborhood(ZONE), TopicFilter.parse("a/#"), EdgeId.of(edge));
 
-        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(stack.kafka.producer("killed"))) {
-            producer.send(new ProducerRecord<>(
-                            stack.topics.interests(),
-                            Keys.interest(interest),
-                            Framing.encode(new InterestRequest(ZONE, 1L))))
-                    .get();
+        String topic = stack.topics.interests();
+        try (TopicAdmin admin = new TopicAdmin(stack.kafka, stack.topics)) {
+            int partition = Partitions.partitionOf(
+                    interest.neighborhood(), admin.partitionsOf(topic).orElseThrow());
+            stack.write(topic, partition, Keys.interest(interest), Framing.encode(new InterestRequest(ZONE, 1L)));
         }
     }
 

@@ -72,7 +72,7 @@ class ExtensionRestartIT {
 
             assertThat(List.of(persistent, clean, publisher))
                     .extracting(client -> client.awaitDisconnect().getReasonCode())
-                    .containsOnly(Mqtt5DisconnectReasonCode.ADMINISTRATIVE_ACTION);
+                    .containsOnly(Mqtt5DisconnectReasonCode.SERVER_SHUTTING_DOWN);
             MqttTestClient back = MqttTestClient.create(extension.edge().port(), "persistent");
             assertThat(resume(back)).isTrue();
             back.publish("persistent", QOS_1, "heard again", "entity", "x");

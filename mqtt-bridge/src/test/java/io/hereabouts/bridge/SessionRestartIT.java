@@ -181,6 +181,25 @@ class SessionRestartIT {
     }
 
     @Test
+    void shouldKeepPlainMessagesThoughKafkaHasForgottenTheEdge() {
+        Edge first = stack.persistentEdge(directory);
+        try (MqttTestClient client = persistent(first, "plain")) {
+            client.subscribe("p", QOS_1);
+        }
+        stack.client(first, "p").publish("p", QOS_1, "waits");
+        first.close();
+        for (String topic : List.of(stack.topics.sessions(), stack.topics.edges())) {
+            stack.table(topic)
+                    .keySet()
+                    .forEach(key -> stack.write(topic, 0, key.getBytes(StandardCharsets.UTF_8), null));
+        }
+
+        MqttTestClient again = resume(stack.persistentEdge(directory), "plain");
+
+        await().untilAsserted(() -> assertThat(again.payloads()).containsExactly("waits"));
+    }
+
+    @Test
     void shouldGiveUpSessionsThatGoToAnotherEdgeBeforeOrAfterTheRestart() {
         Edge first = stack.persistentEdge(directory);
         for (String id : List.of("before", "after")) {

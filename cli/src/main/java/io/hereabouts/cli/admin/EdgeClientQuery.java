@@ -80,7 +80,7 @@ final class EdgeClientQuery {
                 url + ": " + (report.path("connected").asBoolean() ? "connected" : "not connected") + ", "
                         + Plural.of(report.path("subscriptions").size(), "active subscription", "active subscriptions")
                         + ", "
-                        + Plural.of(deliveries.path("withBroker").asInt(), "delivery", "deliveries")
+                        + Plural.of(deliveries.path("inFlight").asInt(), "delivery", "deliveries")
                         + " not acknowledged, "
                         + deliveries.path("waiting").asInt() + " waiting, last dropped: "
                         + (drop.isMissingNode()

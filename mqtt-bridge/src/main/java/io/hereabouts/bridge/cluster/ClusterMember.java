@@ -28,7 +28,6 @@ public final class ClusterMember {
     private final Lease lease;
     private final LeaseWatch watch;
 
-    /** Whether Kafka had no lease of this id, and so nothing of an earlier run. */
     private final boolean isNew;
 
     private volatile boolean hasListened;
@@ -121,6 +120,11 @@ public final class ClusterMember {
     public Supplier<Generations> followGenerations(
             Generations known, PublicationWriter writer, Subscriptions subscriptions) throws InterruptedException {
         return GenerationChange.follow(runtime, lease, known, writer, subscriptions);
+    }
+
+    /** Whether Kafka had no lease of this id: the edge has never run, had no sessions, or was removed. */
+    public boolean isNew() {
+        return isNew;
     }
 
     /** Asks on the edge's thread, which also shows that the thread makes progress. */

@@ -460,7 +460,7 @@ public final class Outbox {
         return changed;
     }
 
-    Backlog backlog() {
-        return new Backlog(window.size(), waiting.size() + qos0.size());
+    Outboxes.Backlog backlog() {
+        return new Outboxes.Backlog(window.size(), waiting.size() + qos0.size());
     }
 }

@@ -30,6 +30,14 @@ import org.jspecify.annotations.Nullable;
 public final class Outboxes {
 
     /**
+     * The copies not yet delivered to one client.
+     *
+     * @param inFlight copies that the client has not acknowledged
+     * @param waiting copies that have not been sent
+     */
+    public record Backlog(int inFlight, int waiting) {}
+
+    /**
      * A message for a client that was dropped.
      *
      * @param at milliseconds since 1970

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.diagnostics;
 
-import io.hereabouts.bridge.delivery.Backlog;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.subscription.Subscription;
 import java.util.List;
@@ -16,7 +15,7 @@ public record ClientReport(
         String client,
         boolean connected,
         List<Served> subscriptions,
-        Backlog backlog,
+        Outboxes.Backlog backlog,
         Optional<Outboxes.Drop> lastDrop) {
 
     /**

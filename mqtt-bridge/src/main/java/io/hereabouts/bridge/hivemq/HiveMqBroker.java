@@ -233,7 +233,10 @@ public final class HiveMqBroker implements Broker {
                                 0,
                                 each.getSubscriptionIdentifier().orElse(null))))
                 .toList();
-        return new LocalSession(client, session.getSessionExpiryInterval(), plain.size() < subscriptions.size(), plain);
+        boolean marked =
+                subscriptions.stream().anyMatch(each -> each.getTopicFilter().equals(HiddenTopics.STORED));
+        boolean constrained = plain.size() + (marked ? 1 : 0) < subscriptions.size();
+        return new LocalSession(client, session.getSessionExpiryInterval(), marked, constrained, plain);
     }
 
     /**

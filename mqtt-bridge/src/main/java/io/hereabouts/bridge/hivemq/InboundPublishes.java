@@ -55,7 +55,7 @@ final class InboundPublishes implements PublishIntake {
             Optional<CompletableFuture<Void>> duplicate =
                     publish.getQos() == Qos.EXACTLY_ONCE ? received.duplicate(publish.getPacketId()) : Optional.empty();
             return duplicate.isPresent() ? new Taken(duplicate.get()) : decide(publish);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             LOG.error("Failed to process a PUBLISH from client {}", connection.client, e);
             return refuse(
                     publish,

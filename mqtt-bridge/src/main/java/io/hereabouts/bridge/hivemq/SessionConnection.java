@@ -58,11 +58,11 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
         Optional<String> user = connection.admission().flatMap(Admission::user);
         request = new Request(
                 connection.client,
-                connection.number,
                 connection.cleanStart,
                 sessionExpirySeconds,
-                edge.security().owner(user).orElse(null),
-                connection.acl().map(acl -> acl.digest(user)).orElse(""),
+                new Identity(
+                        edge.security().owner(user).orElse(null),
+                        connection.acl().map(acl -> acl.digest(user)).orElse("")),
                 connection.will.taken().orElse(null),
                 sessionPresent);
         edge.sessions().connect(this);
@@ -104,6 +104,11 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
     @Override
     public Request request() {
         return Objects.requireNonNull(request);
+    }
+
+    @Override
+    public long number() {
+        return connection.number;
     }
 
     @Override

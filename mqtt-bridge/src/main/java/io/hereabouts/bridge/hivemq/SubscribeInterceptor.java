@@ -27,11 +27,13 @@ import io.hereabouts.bridge.subscription.PendingFilter.Verdict;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -122,8 +124,9 @@ final class SubscribeInterceptor implements ClientInterceptor {
             Optional<NeighborhoodId> neighborhood = Optional.empty();
             try {
                 List<SubscribeRules.Decision> decisions = rules.decide(input.getSubscribePacket());
+                Set<TopicFilter> statusFilters = new HashSet<>();
                 for (int i = 0; i < filters.size(); i++) {
-                    pending.add(begin(decisions.get(i), filters.get(i)));
+                    pending.add(begin(decisions.get(i), filters.get(i), statusFilters));
                     if (decisions.get(i) instanceof SubscribeRules.Serve serve
                             && serve.wanted().name().isPresent()) {
                         neighborhood = Optional.of(serve.wanted().neighborhood());
@@ -140,7 +143,8 @@ final class SubscribeInterceptor implements ClientInterceptor {
             properties.addUserProperty(PACKET_ID, String.valueOf(packetId));
         }
 
-        private PendingFilter begin(SubscribeRules.Decision decision, ModifiableSubscription filter) {
+        private PendingFilter begin(
+                SubscribeRules.Decision decision, ModifiableSubscription filter, Set<TopicFilter> statusFilters) {
             if (decision instanceof SubscribeRules.Refuse refused) {
                 runtime.metrics().refused("subscribe", refused.reason());
                 if (refused.code() == ReasonCode.NOT_AUTHORIZED) {
@@ -156,7 +160,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
                 return subscriptions.subscribe(serve.wanted(), connection.number, timeout());
             }
             Subscription status = ((SubscribeRules.Status) decision).wanted();
-            return statuses.limit(status, subscriptions.subscribe(status, connection.number, timeout()));
+            return statuses.limit(status, subscriptions.subscribe(status, connection.number, timeout()), statusFilters);
         }
 
         /**

@@ -68,23 +68,37 @@ final class StatusBoard {
         return Optional.ofNullable(known.get(neighborhood));
     }
 
-    /** The subscription is served from now on: one to a neighborhood, or one to status topics. */
-    public void subscribed(Subscription subscription) {
-        if (isToStatus(subscription)) {
-            sendAll(subscription.client(), subscription.topicFilter()::matches);
-        } else {
-            send(subscription);
+    /** The subscriptions of one SUBSCRIBE are served from now on: to neighborhoods, or to status topics. */
+    public void subscribed(Subscription... subscribed) {
+        Set<Name> sent = new HashSet<>();
+        for (Subscription subscription : subscribed) {
+            if (isToStatus(subscription)) {
+                sendAll(subscription.client(), subscription.topicFilter()::matches, sent);
+            } else if (sent.add(Name.of(subscription))) {
+                send(subscription);
+            }
         }
     }
 
-    /** Whether the client has this topic filter already, or fewer than {@value #MAX_FILTERS}. */
-    public boolean maySubscribe(String client, TopicFilter filter) {
-        return filtersOf(client).filter(other -> !other.equals(filter)).count() < MAX_FILTERS;
+    /**
+     * Whether the client has this topic filter already, or fewer than {@value #MAX_FILTERS}.
+     *
+     * @param granted topic filters that it is about to have
+     */
+    public boolean maySubscribe(String client, TopicFilter filter, Set<TopicFilter> granted) {
+        return Stream.concat(filtersOf(client), granted.stream())
+                        .distinct()
+                        .filter(other -> !other.equals(filter))
+                        .count()
+                < MAX_FILTERS;
     }
 
     /** Sends the client the status of each of its neighborhoods whose status topic is chosen. */
     public void sendAll(String client, Predicate<String> chosen) {
-        Set<Name> sent = new HashSet<>();
+        sendAll(client, chosen, new HashSet<>());
+    }
+
+    private void sendAll(String client, Predicate<String> chosen, Set<Name> sent) {
         for (Subscription subscription : subscriptions.ofClient(client)) {
             if (subscription.name().map(HiddenTopics::status).filter(chosen).isPresent()
                     && sent.add(Name.of(subscription))) {

@@ -13,9 +13,12 @@ import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
     private final EdgeRuntime runtime;
     private final Subscriptions subscriptions;
     private final StatusBoard board;
+    private final List<Subscription> ofPacket = new ArrayList<>();
 
     public StatusTopics(EdgeRuntime runtime, Subscriptions subscriptions, Sender sender) {
         this.runtime = runtime;
@@ -45,17 +49,22 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         runtime.every(EdgeRuntime.SWEEP, () -> board.retain(subscriptions.neighborhoods()));
     }
 
-    /** Refuses a subscription to status topics if the client has too many. */
-    public PendingFilter limit(Subscription wanted, PendingFilter begun) {
+    /**
+     * Refuses a subscription to status topics if the client has too many.
+     *
+     * @param granted one set for each SUBSCRIBE, empty at first; belongs to the edge's thread
+     */
+    public PendingFilter limit(Subscription wanted, PendingFilter begun, Set<TopicFilter> granted) {
         CompletableFuture<PendingFilter.Verdict> verdict =
-                runtime.loop().submit(() -> check(wanted.client(), wanted.topicFilter()));
+                runtime.loop().submit(() -> check(wanted.client(), wanted.topicFilter(), granted));
         return new PendingFilter(
                 verdict.thenCompose(own -> own.code() == ReasonCode.SUCCESS ? begun.verdict() : verdict),
                 begun.finish());
     }
 
-    private PendingFilter.Verdict check(String client, TopicFilter filter) {
-        if (board.maySubscribe(client, filter)) {
+    private PendingFilter.Verdict check(String client, TopicFilter filter, Set<TopicFilter> granted) {
+        if (board.maySubscribe(client, filter, granted)) {
+            granted.add(filter);
             return PendingFilter.Verdict.GRANTED;
         }
         runtime.metrics().refused("subscribe", "many_status_filters");
@@ -100,8 +109,14 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
     }
 
     @Override
-    public void subscribed(Subscription subscription, @Nullable Subscription replaced) {
-        board.subscribed(subscription);
+    public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
+        afterSuback.execute(() -> ofPacket.add(subscription));
+    }
+
+    @Override
+    public void acknowledged() {
+        board.subscribed(ofPacket.toArray(Subscription[]::new));
+        ofPacket.clear();
     }
 
     /** Statuses are not stored with a session, so it may have missed some. */

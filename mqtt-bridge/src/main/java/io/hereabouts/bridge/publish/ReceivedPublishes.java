@@ -140,7 +140,7 @@ public final class ReceivedPublishes {
         }
     }
 
-    /** The session is going to another edge: nothing more is written or released. */
+    /** The session is stored for the last time: nothing more is written or released. */
     public synchronized void freeze() {
         frozen = true;
     }

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +62,9 @@ final class RetainedDeliveries {
      * neighborhood than before.
      *
      * @param before the one with the same key that it replaces
+     * @param afterSuback what comes live before the SUBACK counts as delivered, too
      */
-    public void subscribed(Subscription subscription, @Nullable Subscription before) {
+    public void subscribed(Subscription subscription, @Nullable Subscription before, Executor afterSuback) {
         boolean isNew = before == null || !before.neighborhood().equals(subscription.neighborhood());
         int handling = subscription.options().retainHandling();
         boolean wants = handling == 0 || (handling == 1 && isNew);
@@ -70,7 +72,8 @@ final class RetainedDeliveries {
         if (isNew || wants) {
             since.put(subscription.key(), clock);
         }
-        requests.subscribed(new RetainedRequest(subscription, clock, wants));
+        RetainedRequest request = new RetainedRequest(subscription, clock, wants);
+        afterSuback.execute(() -> requests.subscribed(request));
     }
 
     /**

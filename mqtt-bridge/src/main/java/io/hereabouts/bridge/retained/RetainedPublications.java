@@ -13,6 +13,7 @@ import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.schemas.kafka.Generations;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,10 +65,10 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
     }
 
     @Override
-    public void subscribed(Subscription subscription, @Nullable Subscription replaced) {
+    public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
         // a shared subscription is sent nothing that is retained (MQTT 5.0 §3.3.1.3)
         if (subscription.isRouted() && !subscription.isShared()) {
-            deliveries.subscribed(subscription, replaced);
+            deliveries.subscribed(subscription, replaced, afterSuback);
         }
     }
 

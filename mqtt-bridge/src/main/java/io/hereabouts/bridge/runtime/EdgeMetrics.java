@@ -62,7 +62,7 @@ public final class EdgeMetrics {
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized too_large unknown_entity retained_full kafka_down"
-                        + " dollar_topic  bug");
+                        + " dollar_topic bug");
         refusals(
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"

@@ -13,10 +13,12 @@ public interface Broker {
     /**
      * A session of the broker that outlives its connection.
      *
-     * @param marked whether Kafka has, or had, the session; hidden topic filters show that
+     * @param marked whether Kafka has, or had, the session
+     * @param constrained whether it has subscriptions that only Kafka can restore
      * @param plain its subscriptions without a constraint
      */
-    record LocalSession(String client, long expirySeconds, boolean marked, List<Subscription> plain) {}
+    record LocalSession(
+            String client, long expirySeconds, boolean marked, boolean constrained, List<Subscription> plain) {}
 
     /**
      * Prepares the session of a connection that waits for its CONNACK. Never fails.

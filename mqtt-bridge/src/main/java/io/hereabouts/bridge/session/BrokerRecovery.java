@@ -35,25 +35,24 @@ final class BrokerRecovery {
         this.secured = secured;
     }
 
-    CompletableFuture<Void> run() {
+    /** @param isForgotten whether Kafka had nothing of this edge, as after its removal by a resolver */
+    CompletableFuture<Void> run(boolean isForgotten) {
         return broker.sessions()
                 .thenComposeAsync(
                         found -> CompletableFuture.allOf(found.stream()
-                                .map(each -> reconcile(each).toCompletableFuture())
+                                .map(each -> reconcile(each, isForgotten).toCompletableFuture())
                                 .toArray(CompletableFuture<?>[]::new)),
                         edge.loop())
                 .toCompletableFuture();
     }
 
-    private CompletionStage<Void> reconcile(Broker.LocalSession found) {
+    private CompletionStage<Void> reconcile(Broker.LocalSession found, boolean isForgotten) {
         String client = found.client();
         OwnClaim own = sessions.claims.get(client);
         Optional<StoredClaim> owner = edge.registry().owner(client);
-        if (own == null
-                && owner.isEmpty()
-                && !found.marked()
-                && !secured
-                && !found.plain().isEmpty()) {
+        // otherwise a session that Kafka no longer has was ended, here or at another edge
+        boolean isOnlyHere = owner.isEmpty() && !found.constrained() && (!found.marked() || isForgotten);
+        if (own == null && isOnlyHere && !secured && !found.plain().isEmpty()) {
             own = sessions.handOver.claim(client, null, true, null);
             Session session = sessions.states.begin(own, "");
             session.expirySeconds = found.expirySeconds();

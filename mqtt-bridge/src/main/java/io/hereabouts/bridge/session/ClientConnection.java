@@ -12,23 +12,29 @@ public interface ClientConnection extends Link {
     /**
      * What its CONNECT asks for.
      *
-     * @param number of the connection, unique in this run of the edge
-     * @param user that the client id is to belong to; null: anybody may take it
-     * @param aclDigest of user and ACL: a session is resumed only with the same; empty without a security file
      * @param will null if there is none, or the broker has it
      * @param brokerHasSession whether the broker has resumed a session of its own
      */
     record Request(
             String client,
-            long number,
             boolean cleanStart,
             long expirySeconds,
-            @Nullable String user,
-            String aclDigest,
+            Identity identity,
             @Nullable ClientWill will,
             boolean brokerHasSession) {}
 
+    /**
+     * Who has connected.
+     *
+     * @param user that the client id is to belong to; null: anybody may take it
+     * @param aclDigest of user and ACL: a session is resumed only with the same; empty without a security file
+     */
+    record Identity(@Nullable String user, String aclDigest) {}
+
     Request request();
+
+    /** Unique in this run of the edge. */
+    long number();
 
     /** Sends the CONNACK. */
     void accept(boolean sessionPresent, ReceivedPublishes received);

@@ -71,7 +71,7 @@ final class Connects {
     void add(ClientConnection connection) {
         ClientConnection.Request request = connection.request();
         ClientWill will = request.will();
-        if (sessions.belongsToAnother(request.client(), request.user())) {
+        if (sessions.belongsToAnother(request.client(), request.identity().user())) {
             refuseUser(connection);
         } else if (will != null && !sessions.states.wills.hasCapacity(will)) {
             connection.refuse(
@@ -130,20 +130,19 @@ final class Connects {
         ClientConnection.Request request = next.connection.request();
         OwnClaim own = sessions.claims.get(request.client());
         if (own == null) {
-            own = sessions.handOver.claim(request.client(), request.user(), request.cleanStart(), null);
+            own = sessions.handOver.claim(request.client(), request.identity().user(), request.cleanStart(), null);
         }
         boolean releasing = own.phase == OwnClaim.Phase.RELEASING;
         next.own = releasing ? null : own;
         // an adoption may turn out to be void, and another user may have been quicker
-        boolean isUncertain = !request.cleanStart() || request.user() != null || own.claim.getAdopts() != null;
+        boolean isUncertain =
+                !request.cleanStart() || request.identity().user() != null || own.claim.getAdopts() != null;
         if (!releasing && (own.phase == OwnClaim.Phase.OWNED || own.session != null || !isUncertain)) {
             take(next, own);
             return;
         }
         long waited = edge.now() - next.since;
-        boolean mayBeNew = !releasing
-                && (request.cleanStart()
-                        || edge.registry().session(request.client(), own.id).isEmpty());
+        boolean mayBeNew = !releasing && (request.cleanStart() || !isStoredElsewhere(own));
         if (mayBeNew && own.claim.getAdopts() == null && (kafkaDown.getAsBoolean() || waited >= CLAIM_MILLIS)) {
             take(next, own);
         } else if (kafkaDown.getAsBoolean()
@@ -156,6 +155,13 @@ final class Connects {
         }
     }
 
+    /** A session that only this edge has claimed, and no longer has, is being deleted. */
+    private boolean isStoredElsewhere(OwnClaim own) {
+        return edge.registry().session(own.client, own.id).isPresent()
+                && edge.registry().claims(own.client).stream()
+                        .anyMatch(claim -> !claim.edge().equals(edge.id()));
+    }
+
     private void take(Pending next, OwnClaim own) {
         ClientConnection.Request request = next.connection.request();
         Session session = own.session;
@@ -165,8 +171,9 @@ final class Connects {
         }
         next.resumed = session != null;
         boolean endsEarlier = own.claim.getCleanStart() || own.phase != OwnClaim.Phase.OWNED;
-        own.claim = new SessionClaim(edge.id(), request.user(), endsEarlier, own.claim.getAdopts());
-        Session taken = session == null ? sessions.states.begin(own, request.aclDigest()) : session;
+        own.claim = new SessionClaim(edge.id(), request.identity().user(), endsEarlier, own.claim.getAdopts());
+        Session taken =
+                session == null ? sessions.states.begin(own, request.identity().aclDigest()) : session;
         next.session = taken;
         next.since = edge.now();
         next.stored = request.expirySeconds() == 0 && request.will() == null;
@@ -196,7 +203,7 @@ final class Connects {
         return !request.cleanStart()
                 && !wasEnded
                 && !session.isExpired(edge.now())
-                && session.aclDigest.equals(request.aclDigest());
+                && session.aclDigest.equals(request.identity().aclDigest());
     }
 
     private void awaitStored(Pending next, OwnClaim own, Session session) {

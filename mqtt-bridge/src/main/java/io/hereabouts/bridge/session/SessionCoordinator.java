@@ -43,7 +43,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     final HandOver handOver;
 
     private final EdgeContext edge;
-    private final SessionFeatures features;
+    private final Sessions.Features features;
     private final BooleanSupplier kafkaDown;
     private final Connects connects;
     private final Adoption adoption;
@@ -53,7 +53,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     private boolean draining;
 
     SessionCoordinator(
-            EdgeContext edge, SessionFeatures features, SessionLog log, Broker broker, BooleanSupplier kafkaDown) {
+            EdgeContext edge, Sessions.Features features, SessionLog log, Broker broker, BooleanSupplier kafkaDown) {
         Wills wills = new Wills(features.wills(), edge.metrics(), this::changed);
         SessionEncoder encoder =
                 new SessionEncoder(features.subscriptions().table(), features.deliveries(), wills, edge.registry());

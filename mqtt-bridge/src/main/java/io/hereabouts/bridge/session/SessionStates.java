@@ -44,7 +44,7 @@ final class SessionStates {
     private final List<SessionListener> listeners;
     private final SessionWriter writer;
 
-    SessionStates(EdgeContext edge, SessionFeatures features, Wills wills, SessionWriter writer) {
+    SessionStates(EdgeContext edge, Sessions.Features features, Wills wills, SessionWriter writer) {
         this.edge = edge;
         this.table = features.table();
         this.subscriptions = features.subscriptions();
@@ -136,7 +136,7 @@ final class SessionStates {
         session.isKnownToBroker = true;
         session.restored = false;
         session.movedHere = false;
-        table.connect(own.client, connection.request().number());
+        table.connect(own.client, connection.number());
         connection.accept(sessionPresent, session.received);
         session.outbox.connected(
                 connection, session.isPersistent() ? task -> writer.whenStored(own, task) : null, edge.now());

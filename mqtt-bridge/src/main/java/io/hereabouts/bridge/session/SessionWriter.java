@@ -113,6 +113,8 @@ final class SessionWriter {
 
     /** Writes the session a last time, for the edge that takes it over. */
     void release(OwnClaim own) {
+        // deletions follow their cursor, and the successor reads no further than the one that says "released"
+        write(own, true);
         own.phase = OwnClaim.Phase.GONE;
         write(own, true);
         forget(own);
@@ -158,6 +160,7 @@ final class SessionWriter {
         beginRound();
         for (OwnClaim own : owner.claims().values()) {
             if (own.session != null && !own.session.received.toList().isEmpty()) {
+                own.session.received.freeze();
                 dirty.add(own);
             }
         }

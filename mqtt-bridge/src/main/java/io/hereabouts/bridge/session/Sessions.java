@@ -2,12 +2,17 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Acknowledgement;
-import io.hereabouts.bridge.delivery.Backlog;
+import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.SessionListener;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.will.Wills;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +27,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class Sessions {
 
+    /**
+     * The features that keep something of a session.
+     *
+     * @param listeners called in this order
+     */
+    public record Features(
+            SessionTable table,
+            Subscriptions subscriptions,
+            DeliveryDispatcher deliveries,
+            SharedSubscriptions shared,
+            Wills.Publisher wills,
+            List<SessionListener> listeners) {}
+
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -31,13 +49,18 @@ public final class Sessions {
     private final SessionCoordinator sessions;
     private volatile boolean draining;
 
-    /** Returns when the sessions of an earlier run are restored. */
+    /**
+     * Returns when the sessions of an earlier run are restored.
+     *
+     * @param isNew whether Kafka had no lease of the edge
+     */
     public Sessions(
             EdgeRuntime runtime,
             SessionTopic topic,
-            SessionFeatures features,
+            Features features,
             Broker broker,
-            BooleanSupplier kafkaDown) {
+            BooleanSupplier kafkaDown,
+            boolean isNew) {
         EdgeConfig config = runtime.config();
         EdgeContext edge = new EdgeContext(
                 topic.peers(), runtime.runId(), runtime.loop(), runtime.clock(), runtime.metrics(), config.timing());
@@ -55,15 +78,15 @@ public final class Sessions {
                 features.subscriptions(),
                 broker,
                 config.mqtt().security().isPresent());
-        runtime.beforeClients(() -> Futures.await(recovery.run(), START_TIMEOUT, "reconcile HiveMQ's sessions"));
+        runtime.beforeClients(() -> Futures.await(recovery.run(isNew), START_TIMEOUT, "reconcile HiveMQ's sessions"));
         runtime.every(EdgeRuntime.TICK, sessions::tick);
         runtime.every(Peers.ROUND, sessions::endRound);
         runtime.beforeClose(this::drain);
         runtime.checkReadiness(() -> draining ? Optional.of("it is stopping") : Optional.empty());
         Outboxes outboxes = features.deliveries().outboxes();
         runtime.sampledGauge("hereabouts.edge.sessions.owned", sessions.claims::size);
-        runtime.sampledGauge("hereabouts.edge.in.flight", () -> outboxes.total(Backlog::inFlight));
-        runtime.sampledGauge("hereabouts.edge.queued", () -> outboxes.total(Backlog::waiting));
+        runtime.sampledGauge("hereabouts.edge.in.flight", () -> outboxes.total(Outboxes.Backlog::inFlight));
+        runtime.sampledGauge("hereabouts.edge.queued", () -> outboxes.total(Outboxes.Backlog::waiting));
         runtime.sampledGauge("hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
     }
 

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Executes SUBSCRIBE and UNSUBSCRIBE on the edge's thread. Thread-safe ; nothing blocks. */
+/** Executes SUBSCRIBE and UNSUBSCRIBE on the edge's thread. Thread-safe; nothing blocks. */
 public final class SubscriptionService {
 
     /** How long the SUBACK of a plain subscription waits for resolver and routers. */
@@ -94,10 +94,13 @@ public final class SubscriptionService {
         if (!stored) {
             subscriptions.abort(pending, "HiveMQ has refused the subscription");
         }
-        boolean served = subscriptions.commit(pending);
+        List<Runnable> afterSuback = new ArrayList<>();
+        if (subscriptions.commit(pending)) {
+            listeners.forEach(listener -> listener.subscribed(wanted, replaced, afterSuback::add));
+        }
         return () -> {
-            if (served && wanted.equals(subscriptions.table().get(wanted.key()))) {
-                listeners.forEach(listener -> listener.subscribed(wanted, replaced));
+            if (wanted.equals(subscriptions.table().get(wanted.key()))) {
+                afterSuback.forEach(Runnable::run);
             }
         };
     }
@@ -118,6 +121,7 @@ public final class SubscriptionService {
             var unused = sessions.store(client).thenRun(() -> {
                 sendSuback.run();
                 notifications.forEach(Runnable::run);
+                listeners.forEach(SubscriptionListener::acknowledged);
             });
         });
     }

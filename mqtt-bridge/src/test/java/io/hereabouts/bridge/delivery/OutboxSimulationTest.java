@@ -82,7 +82,7 @@ class OutboxSimulationTest {
                 read();
                 acknowledge();
             }
-            assertThat(outbox.backlog()).as(seed).isEqualTo(new Backlog(0, 0));
+            assertThat(outbox.backlog()).as(seed).isEqualTo(new Outboxes.Backlog(0, 0));
             assertThat(unreleased).as(seed).isEmpty();
             assertThat(edge.outboxes().bufferedBytes()).as(seed).isZero();
             assertThat(edge.count("delivered") + edge.count("dropped")).as(seed).isEqualTo(offered);

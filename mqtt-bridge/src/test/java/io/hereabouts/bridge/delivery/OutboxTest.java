@@ -43,7 +43,7 @@ class OutboxTest {
             complete(FIRST + i);
             assertThat(link.take()).containsExactly("m" + (i + 1));
         }
-        assertThat(outbox.backlog()).isEqualTo(new Backlog(2, 0));
+        assertThat(outbox.backlog()).isEqualTo(new Outboxes.Backlog(2, 0));
         assertThat(edge.count("delivered")).isEqualTo(19);
     }
 

@@ -122,7 +122,7 @@ class StoredOutboxTest {
                 .returns(100L, LogPosition::offset)
                 .returns(at(100).watermarks().toList(), position -> position.watermarks()
                         .toList());
-        assertThat(notPassed.backlog()).isEqualTo(new Backlog(0, 3));
+        assertThat(notPassed.backlog()).isEqualTo(new Outboxes.Backlog(0, 3));
         assertThat(notPassed.progress.offset).isEqualTo(3);
     }
 

@@ -149,16 +149,16 @@ class StatusBoardTest {
             want("c", TopicFilter.parse("$hereabouts/neighborhoods/" + i));
         }
 
-        assertThat(board.maySubscribe("c", ALL)).isFalse();
-        assertThat(board.maySubscribe("c", TopicFilter.parse("$hereabouts/neighborhoods/0")))
+        assertThat(board.maySubscribe("c", ALL, Set.of())).isFalse();
+        assertThat(board.maySubscribe("c", TopicFilter.parse("$hereabouts/neighborhoods/0"), Set.of()))
                 .isTrue();
-        assertThat(board.maySubscribe("d", ALL)).isTrue();
+        assertThat(board.maySubscribe("d", ALL, Set.of())).isTrue();
         board.changed(status(2, 8));
         assertThat(told).isEmpty();
     }
 
     private void want(String client, TopicFilter filter) {
-        assertThat(board.maySubscribe(client, filter)).isTrue();
+        assertThat(board.maySubscribe(client, filter, Set.of())).isTrue();
         table.put(toStatus(client, filter));
         board.subscribed(toStatus(client, filter));
     }

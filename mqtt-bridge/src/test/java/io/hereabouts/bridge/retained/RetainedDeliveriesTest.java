@@ -66,7 +66,7 @@ class RetainedDeliveriesTest {
 
     private Subscription subscribe(Subscription subscription) {
         Subscription before = subscriptions.put(subscription);
-        deliveries.subscribed(subscription, before);
+        deliveries.subscribed(subscription, before, Runnable::run);
         return subscription;
     }
 

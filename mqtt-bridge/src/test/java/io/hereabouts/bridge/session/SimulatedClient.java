@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** A client with a persistent session that keeps the rules of MQTT 5, and records what it gets. */
@@ -119,6 +118,7 @@ final class SimulatedClient {
     final class Connection implements ClientConnection {
         final SimulatedEdge edge;
         private final Request request;
+        private final long number = ++count;
         private final int receiveMaximum = List.of(1, 10, 1_000).get(random.nextInt(3));
         private final Deque<Runnable> toClient = new ArrayDeque<>();
         private @Nullable ReceivedPublishes inbound;
@@ -143,7 +143,12 @@ final class SimulatedClient {
                     List.of(),
                     ByteBuffer.allocate(0));
             this.request = new Request(
-                    id, count, false, 3_600, null, "", new ClientWill("entity/0", will, WILL_DELAY_SECONDS, 0), true);
+                    id,
+                    false,
+                    3_600,
+                    new Identity(null, ""),
+                    new ClientWill("entity/0", will, WILL_DELAY_SECONDS, 0),
+                    true);
         }
 
         void close() {
@@ -165,6 +170,11 @@ final class SimulatedClient {
         }
 
         @Override
+        public long number() {
+            return number;
+        }
+
+        @Override
         public void accept(boolean sessionPresent, ReceivedPublishes publishes) {
             inbound = publishes;
             toClient.add(() -> {
@@ -182,13 +192,13 @@ final class SimulatedClient {
             Subscription plain = Subscription.plain(
                     id, SubscribedFilter.parse(topic), new Subscription.Options(2, false, false, 0, null));
             toEdge(() -> {
-                if (edge.sessions.isCurrent(id, request.number())) {
-                    var pending = new AtomicReference<Runnable>();
-                    pending.set(Subscribing.begin(
+                if (edge.sessions.isCurrent(id, number)) {
+                    var pending = new CompletableFuture<Runnable>();
+                    pending.complete(Subscribing.begin(
                             edge.subscriptions,
                             plain,
                             kafka.now,
-                            () -> edge.loop.add(() -> pending.get().run()),
+                            () -> edge.loop.add(() -> pending.join().run()),
                             () -> suback(topic)));
                 }
             });
@@ -197,7 +207,7 @@ final class SimulatedClient {
         /** Only a SUBACK that has not given up on Kafka counts. */
         private void suback(String topic) {
             edge.sessions.writer.whenStored(Objects.requireNonNull(edge.sessions.claims.get(id)), () -> {
-                if (edge.sessions.isCurrent(id, request.number())) {
+                if (edge.sessions.isCurrent(id, number)) {
                     toClient.add(() -> subscribed.putIfAbsent(topic, kafka.ends()));
                 }
             });

@@ -95,7 +95,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests, Broker
                 new DeliveryDispatcher.Start(start, end));
         sessions = new SessionCoordinator(
                 new EdgeContext(peers, Long.toHexString(random.nextLong()), loop::add, kafka, metrics, config.timing()),
-                new SessionFeatures(
+                new Sessions.Features(
                         table,
                         subscriptions,
                         dispatcher,

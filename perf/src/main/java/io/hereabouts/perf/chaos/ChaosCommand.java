@@ -24,7 +24,7 @@ public final class ChaosCommand extends Benchmark {
 
     @Option(names = "--rate", description = "publications per second")
     @Range(min = 10, max = 100_000)
-    private int rate = 500;
+    private int rate = 100;
 
     @Option(
             names = "--faults",

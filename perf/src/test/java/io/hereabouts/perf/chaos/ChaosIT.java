@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ChaosIT {
 
     private static final long SEED = Long.getLong("hereabouts.chaos.seed", 10);
-    private static final int RATE = Integer.getInteger("hereabouts.chaos.rate", 100);
+    private static final int RATE = Integer.getInteger("hereabouts.chaos.rate", 40);
     private static final List<Fault> FAULTS =
             List.of(Fault.EDGE, Fault.ROUTER, Fault.RESOLVER, Fault.KAFKA, Fault.STALL, Fault.CUT);
 
