@@ -89,12 +89,13 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
             }
             return;
         }
-        if (record.value() != null
-                && edge.registry()
-                        .find(key.client(), key.claim())
-                        .filter(StoredClaim::isOrphan)
-                        .isPresent()) {
-            writer.delete(key);
+        // what a zombie wrote under a claim after its successor had last read it
+        if (record.value() != null || key.part().equals(SessionKey.CLAIM)) {
+            edge.registry()
+                    .find(key.client(), key.claim())
+                    .filter(StoredClaim::isOrphan)
+                    .ifPresent(
+                            orphan -> (record.value() == null ? orphan.keys() : List.of(key)).forEach(writer::delete));
         }
         advance(key.client());
         states.held.update(key.client());

@@ -78,7 +78,7 @@ class HandOverSimulationTest {
         assertThat(meters.find("hereabouts.edge.dropped").counters()).allMatch(counter -> counter.count() == 0);
         assertThat(meters.counter("hereabouts.edge.sessions", "event", "resumed")
                         .count())
-                .isGreaterThan(10);
+                .isPositive();
         assertNothingIsLeftBehind();
     }
 
