@@ -187,15 +187,15 @@ class RoamingIT {
     @Test
     @Tag("slow")
     void shouldKeepWhatIsForAnOfflineSessionWhileAMillionPublicationsPass() {
-        leaveSession(east, "sleeper");
+        leaveSession(east, "offline");
         MqttTestClient awake = stack.client(east, "awake");
-        awake.subscribe("sleeper", QOS_1, "neighborhood", ZONE);
+        awake.subscribe("offline", QOS_1, "neighborhood", ZONE);
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(stack.kafka.producer("replay"))) {
             MqttTestClient busy = MqttTestClient.connected(east.port(), "busy", message -> {});
             busy.subscribe("noise", MqttQos.AT_MOST_ONCE, "neighborhood", ZONE);
             int partition = Partitions.partitionOf(EntityId.of("x"), stack.topics.partitions());
             for (int i = 1; i <= 1_000_000; i++) {
-                byte[] value = i % 1_000 == 0 ? publication("sleeper", i / 1_000 - 1) : publication("noise", i);
+                byte[] value = i % 1_000 == 0 ? publication("offline", i / 1_000 - 1) : publication("noise", i);
                 var unused = producer.send(
                         new ProducerRecord<>(stack.topics.publications(), partition, new byte[] {'x'}, value));
             }
@@ -203,7 +203,7 @@ class RoamingIT {
             busy.close();
         }
 
-        MqttTestClient back = resume(west, "sleeper");
+        MqttTestClient back = resume(west, "offline");
 
         await().untilAsserted(() -> assertThat(back.payloads()).isEqualTo(numbers(0, 1_000)));
         back.endSession();
