@@ -1,4 +1,4 @@
-<!-- To the console alone: a container's log is Docker's. HiveMQ's own would note each publication about an entity as dropped. -->
+<!-- To the console alone: a container's log is Docker's.  The edge logs discarded messages itself. -->
 <configuration>
     <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
         <encoder>

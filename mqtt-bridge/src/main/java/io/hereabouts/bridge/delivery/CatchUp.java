@@ -102,6 +102,16 @@ final class CatchUp {
         }
     }
 
+    /** The lowest offset of this edge's log at which a session will go on after its cut. */
+    long lowestNeeded() {
+        return scans.entrySet().stream()
+                .filter(scan -> !scan.getKey().equals(edge))
+                .flatMap(scan -> scan.getValue().readers.values().stream())
+                .mapToLong(reader -> reader.resumeAt)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** The edge's consumer has dispatched a delivery. */
     void dispatched(Routed routed) {
         if (recent != null && recent.add(routed) && recent.size() > MAX_RECENT) {
@@ -173,7 +183,8 @@ final class CatchUp {
         if (outbox.progress.offset < reader.cut) {
             return false;
         }
-        outbox.progress = new Progress(edge, reader.resumeAt, outbox.progress.seen, true);
+        outbox.progress.edge = edge;
+        outbox.progress.offset = reader.resumeAt;
         outbox.changed = true;
         follow(reader);
         return true;

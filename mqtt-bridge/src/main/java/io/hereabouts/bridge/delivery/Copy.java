@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** A publication on its way to one client. Owned by that client's {@link Outbox}. */
 final class Copy {
 
-    /** The round of a copy that was read from a cursor or a page. */
+    /** The round of a copy that was read from a cursor or a page, or while catching up. */
     static final int RESTORED = -1;
 
     enum State {

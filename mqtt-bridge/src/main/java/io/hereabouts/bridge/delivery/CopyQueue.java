@@ -16,9 +16,10 @@ final class CopyQueue {
     static final int PAGE_SIZE = 512;
 
     /** Copies that may keep their payloads: enough for a burst, few enough for a cursor. */
-    private static final int MAX_FRONT = 4 * PAGE_SIZE;
+    private static final int MAX_FRONT = 16 * PAGE_SIZE;
 
-    private static final int COPY_BYTES = 160;
+    /** The memory of a copy that is an object. */
+    static final int COPY_BYTES = 160;
 
     private final String client;
     private final Deque<Copy> front = new ArrayDeque<>(2);

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +89,7 @@ final class Cuts implements AutoCloseable {
             }
             runtime.loop().execute(() -> batch.forEach(request -> request.cut().complete(cuts.get(request.log()))));
             return true;
-        } catch (ExecutionException e) {
+        } catch (ExecutionException | KafkaException e) {
             LOG.debug("Failed to cut the deliveries; retrying: {}", e.toString());
             return false;
         }
@@ -97,23 +98,35 @@ final class Cuts implements AutoCloseable {
     /** A generation that is not listed any more has been routed to its end. */
     private void awaitRouted(Generation generation) throws ExecutionException, InterruptedException {
         TopicCatalogue topics = runtime.config().topics().at(generation);
-        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
-        for (int partition = 0; partition < generation.partitions(); partition++) {
-            latest.put(new TopicPartition(topics.publications(), partition), OffsetSpec.latest());
-        }
-        var ends = runtime.admin().listOffsets(latest).all().get();
+        var ends = offsets(topics.publications(), generation.partitions(), OffsetSpec.latest());
+        // routers commit nothing for a partition that is empty
+        var starts = offsets(topics.publications(), generation.partitions(), OffsetSpec.earliest());
+        ends.entrySet().removeIf(end -> end.getValue().equals(starts.get(end.getKey())));
         while (generations.get().all().contains(generation)) {
             var committed = runtime.admin()
                     .listConsumerGroupOffsets(topics.routerGroup())
                     .partitionsToOffsetAndMetadata()
                     .get();
-            if (ends.entrySet().stream()
-                    .allMatch(end -> offset(committed.get(end.getKey()))
-                            >= end.getValue().offset())) {
+            if (ends.entrySet().stream().allMatch(end -> offset(committed.get(end.getKey())) >= end.getValue())) {
                 return;
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
+    }
+
+    private Map<TopicPartition, Long> offsets(String topic, int partitions, OffsetSpec which)
+            throws ExecutionException, InterruptedException {
+        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            asked.put(new TopicPartition(topic, partition), which);
+        }
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        runtime.admin()
+                .listOffsets(asked)
+                .all()
+                .get()
+                .forEach((partition, found) -> offsets.put(partition, found.offset()));
+        return offsets;
     }
 
     private static long offset(@Nullable OffsetAndMetadata committed) {

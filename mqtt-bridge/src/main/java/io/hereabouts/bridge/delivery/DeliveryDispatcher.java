@@ -105,7 +105,7 @@ public final class DeliveryDispatcher {
             return true;
         }
         if (recipient.qos() == 0) {
-            return outbox.progress.seen != null || outbox.progress.accept(routed);
+            return outbox.progress.acceptsLive(routed);
         }
         return !outbox.isCatchingUp() && outbox.progress.accept(routed);
     }
@@ -121,7 +121,7 @@ public final class DeliveryDispatcher {
         outboxes.metrics.dropped(DropReason.RETENTION, 1);
         if (offset < position.offset()) {
             startOffset = 0;
-            outboxes.rewind();
+            outboxes.rewind(position.edge());
         }
         dispatchedUpTo(offset);
     }
@@ -131,10 +131,15 @@ public final class DeliveryDispatcher {
         catchUp.advance();
     }
 
+    /** The lowest offset of the edge's deliveries that a session needs although its cursor names another edge. */
+    public long lowestNeeded() {
+        return catchUp.lowestNeeded();
+    }
+
     /** The outbox of a new session. */
     public Outbox open(String client) {
         long from = Math.max(startOffset, position.offset());
-        Outbox outbox = new Outbox(client, new Progress(position.edge(), from, null, false), outboxes);
+        Outbox outbox = new Outbox(client, new Progress(position.edge(), from, null), outboxes);
         outboxes.add(outbox);
         return outbox;
     }
@@ -160,10 +165,14 @@ public final class DeliveryDispatcher {
         return StoredOutbox.of(outbox, position, lagging, logs);
     }
 
-    /** Forgets the outbox of a session that goes on at another edge. */
-    public void remove(Outbox outbox) {
+    /**
+     * Forgets the outbox of a session that goes on at another edge.
+     *
+     * @return gives its shared copies to other members, in case that edge has not got them
+     */
+    public Runnable remove(Outbox outbox) {
         catchUp.remove(outbox);
-        outboxes.remove(outbox);
+        return outboxes.remove(outbox);
     }
 
     /** Ends an outbox with its session; its copies are dropped or go to other members of their groups. */

@@ -34,6 +34,9 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     private static final Duration IDLE = Duration.ofMillis(100);
     private static final Duration FETCH = Duration.ofMillis(50);
 
+    /** For so long a log that is unavailable holds up the reads of others. */
+    private static final Duration TURN = Duration.ofSeconds(3);
+
     /** Small, because a read may be for one record. Kafka returns a larger batch all the same. */
     private static final int FETCH_BYTES = 256 << 10;
 
@@ -46,6 +49,8 @@ public final class KafkaDeliveryLog implements DeliveryLog {
 
     /** Of the reader's thread: the read that is repeated until it succeeds, and how far each log is known to go. */
     private @Nullable Read current;
+
+    private long currentSince;
 
     private final Map<TopicPartition, Long> ends = new HashMap<>();
 
@@ -95,8 +100,15 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     }
 
     private void poll() throws InterruptedException {
-        Read read = current == null ? reads.poll(IDLE.toMillis(), TimeUnit.MILLISECONDS) : current;
-        current = read;
+        if (current != null && runtime.now() - currentSince > TURN.toMillis()) {
+            reads.add(current);
+            current = null;
+        }
+        if (current == null) {
+            current = reads.poll(IDLE.toMillis(), TimeUnit.MILLISECONDS);
+            currentSince = runtime.now();
+        }
+        Read read = current;
         Batch batch = read == null ? null : attempt(read.log(), read.offset());
         if (read != null && batch != null) {
             current = null;

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.mqtt.DropReason;
@@ -106,13 +107,14 @@ public final class Outboxes {
         if (!recipient.isReproducible() && recipient.qos() > 0) {
             unlisted.add(outbox.client);
         }
-        outbox.offer(new Copy(ref, recipient, round), message, now);
+        // a checkpoint of this edge does not keep the log of another, so such a copy makes the outbox lag
+        outbox.offer(new Copy(ref, recipient, outbox.isCatchingUp() ? Copy.RESTORED : round), message, now);
     }
 
     /** The edge's Kafka topic was recreated, so its offsets begin again. */
-    void rewind() {
+    void rewind(EdgeId edge) {
         byClient.values().stream()
-                .filter(outbox -> !outbox.isCatchingUp())
+                .filter(outbox -> outbox.progress.edge.equals(edge))
                 .forEach(outbox -> outbox.progress.offset = 0);
     }
 
@@ -141,10 +143,19 @@ public final class Outboxes {
         return clients;
     }
 
-    /** Forgets an outbox whose session goes on at another edge. */
-    void remove(Outbox outbox) {
+    /** See {@link DeliveryDispatcher#remove}. */
+    Runnable remove(Outbox outbox) {
         byClient.remove(outbox.client, outbox);
-        outbox.clear(copy -> {});
+        List<Copy> shared = new ArrayList<>(0);
+        outbox.clear(copy -> {
+            if (isReassignable(copy)) {
+                shared.add(copy);
+            }
+        });
+        return () -> {
+            shared.forEach(this::orphan);
+            reassign();
+        };
     }
 
     /**
@@ -154,20 +165,26 @@ public final class Outboxes {
     void end(Outbox outbox) {
         byClient.remove(outbox.client, outbox);
         outbox.clear(copy -> {
-            boolean wasSent = copy.recipient.qos() == 2 && copy.state == Copy.State.SENT;
-            if (copy.state == Copy.State.RECEIVED) {
-                return;
-            }
-            if (copy.recipient.group() == null || wasSent) {
+            if (isReassignable(copy)) {
+                orphan(copy);
+            } else if (copy.state != Copy.State.RECEIVED) {
                 dropped(copy, DropReason.SESSION_ENDED);
-            } else {
-                orphans.add(copy);
             }
         });
         reassign();
     }
 
-    /** A page at a time, since their payloads have to be loaded. */
+    private static boolean isReassignable(Copy copy) {
+        boolean wasSent = copy.state == Copy.State.SENT || copy.state == Copy.State.RECEIVED;
+        return copy.recipient.group() != null && !(wasSent && copy.recipient.qos() == 2);
+    }
+
+    private void orphan(Copy copy) {
+        orphans.add(copy);
+        queues.add(CopyQueue.COPY_BYTES);
+    }
+
+    /** A batch at a time, since their payloads have to be loaded. */
     private void reassign() {
         if (reassigning || orphans.isEmpty()) {
             return;
@@ -178,6 +195,7 @@ public final class Outboxes {
                 !orphans.isEmpty() && bytes < (4L << 20);
                 bytes += next.get(next.size() - 1).ref.loadedBytes()) {
             next.add(orphans.remove());
+            queues.add(-CopyQueue.COPY_BYTES);
         }
         List<CompletableFuture<Void>> passed = new ArrayList<>();
         load(

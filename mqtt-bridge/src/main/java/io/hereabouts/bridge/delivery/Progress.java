@@ -7,23 +7,27 @@ import org.jspecify.annotations.Nullable;
 final class Progress {
 
     /** Whose deliveries it follows. */
-    final EdgeId edge;
+    EdgeId edge;
 
     /** It is offered nothing from before this offset. Advances only while it is catching up. */
     long offset;
 
     /** What it has had; null if its session began in this run of the edge. Advances only while it is catching up. */
-    @Nullable
-    Watermarks seen;
+    final @Nullable Watermarks seen;
+
+    /** What it had had when it was restored. */
+    private final @Nullable Watermarks restored;
 
     /** Whether {@link CatchUp} reads for it, instead of the edge's consumer. */
     boolean catchingUp;
 
-    Progress(EdgeId edge, long offset, @Nullable Watermarks seen, boolean catchingUp) {
+    /** @param seen null for a new session; a restored one has to catch up */
+    Progress(EdgeId edge, long offset, @Nullable Watermarks seen) {
         this.edge = edge;
         this.offset = offset;
         this.seen = seen;
-        this.catchingUp = catchingUp;
+        this.restored = seen == null ? null : seen.copy();
+        this.catchingUp = seen != null;
     }
 
     /** Whether the delivery is new to the outbox. */
@@ -32,6 +36,11 @@ final class Progress {
             return false;
         }
         return seen == null || (catchingUp ? seen.advance(routed.delivery()) : !seen.covers(routed.delivery()));
+    }
+
+    /** As {@link #accept}, for a copy of QoS 0: that comes from the edge's consumer even while it is catching up. */
+    boolean acceptsLive(Routed routed) {
+        return restored == null ? routed.ref().offset() >= offset : !restored.covers(routed.delivery());
     }
 
     /** @param consumed where the edge's consumer stands */

@@ -64,12 +64,12 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
         EdgeId edge = EdgeId.of(queue.getEdge());
         Watermarks seen = Watermarks.of(queue.getWatermarks());
         if (!queue.getLagging() && acknowledged != null && acknowledged.offset() > queue.getOffset()) {
-            Progress progress = new Progress(edge, acknowledged.offset(), seen.merged(acknowledged.watermarks()), true);
+            Progress progress = new Progress(edge, acknowledged.offset(), seen.merged(acknowledged.watermarks()));
             Outbox empty = new Outbox(client, progress, all);
             empty.waiting.restore(List.of(), queue.getFirstPage() + queue.getPages(), List.of(), List.of());
             return empty;
         }
-        Outbox outbox = new Outbox(client, new Progress(edge, queue.getOffset(), seen, true), all);
+        Outbox outbox = new Outbox(client, new Progress(edge, queue.getOffset(), seen), all);
         List<Copy> front = Page.decode(client, queue.getFront());
         int inFlight = Math.min(front.size(), queue.getPacketIds().size());
         for (int i = 0; i < inFlight; i++) {

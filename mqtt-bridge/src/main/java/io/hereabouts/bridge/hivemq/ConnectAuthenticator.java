@@ -167,7 +167,7 @@ final class ConnectAuthenticator {
             return;
         }
         ReasonCode code = now.isEmpty() ? ReasonCode.NOT_AUTHORIZED : ReasonCode.ADMINISTRATIVE_ACTION;
-        String text = now.isEmpty() ? "not admitted any more" : "the client's rights have changed, connect again";
+        String text = now.isEmpty() ? "not admitted any more" : "the client's ACL has changed, connect again";
         runtime.metrics().refused("connection", now.isEmpty() ? "not_admitted" : "acl_changed");
         connection.denied(
                 audit, "connection", now.isEmpty() ? "not_admitted" : "acl_changed", "the security file has changed");

@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -246,8 +247,10 @@ public final class HiveMqBroker implements Broker {
     private <T> CompletableFuture<Optional<T>> inOrder(String client, Supplier<CompletableFuture<T>> operation) {
         CompletableFuture<Optional<T>> result = new CompletableFuture<>();
         CompletableFuture<?> before = Objects.requireNonNullElse(operations.put(client, result), done());
+        // named, because on two cores the default executor starts a thread for each task
         var unused = before.thenComposeAsync(
-                        done -> running ? operation.get() : CompletableFuture.<T>completedFuture(null))
+                        done -> running ? operation.get() : CompletableFuture.<T>completedFuture(null),
+                        ForkJoinPool.commonPool()::execute)
                 .whenComplete((value, failure) -> {
                     if (failure != null) {
                         LOG.debug("HiveMQ failed to change the session of client {}: {}", client, failure.toString());

@@ -131,8 +131,7 @@ public final class PublishRules {
         return new Accept(entity);
     }
 
-    /**
-     * Checks a message without entity on a bridged topic. */
+    /** Checks a message without entity on a bridged topic. */
     public Optional<Refuse> checkBridged(Facts facts) {
         return checkBridgedWill(facts)
                 .or(() -> kafkaDown.getAsBoolean() && facts.qos() == AT_LEAST_ONCE

@@ -27,6 +27,9 @@ public final class Publishing {
     /** As much as the producer buffers. */
     private static final long MAX_QOS_2_BYTES = 32L << 20;
 
+    /** What the objects of a waiting publication take besides its bytes. */
+    private static final int WAITING_BYTES = 512;
+
     private final EdgeRuntime runtime;
     private final BooleanSupplier kafkaDown;
     private final PublicationWriter writer;
@@ -92,10 +95,8 @@ public final class Publishing {
     /** As {@link #write}, for a PUBLISH of QoS 2, which its session has to store first. */
     public CompletableFuture<Void> writeOnce(
             ReceivedPublishes session, int packetId, String key, Publication publication) {
-        int bytes =
-                publication.getPayload().remaining() + publication.getTopic().length();
         return qos2.reserve(
-                bytes,
+                Framing.encode(publication).length + WAITING_BYTES,
                 () -> session.accept(
                         packetId,
                         publication.getPublicationId(),

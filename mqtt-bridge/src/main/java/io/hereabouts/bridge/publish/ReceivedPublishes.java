@@ -116,7 +116,7 @@ public final class ReceivedPublishes {
         writing--;
     }
 
-    /** Frees a packet id, at a PUBREL or a refusal; completes when the client may be told so. */
+    /** Frees a packet id, at a PUBREL or a refusal; completes when the client may be answered. */
     public synchronized CompletableFuture<Void> release(int packetId) {
         Entry entry = byPacketId.remove(packetId);
         if (entry == null) {

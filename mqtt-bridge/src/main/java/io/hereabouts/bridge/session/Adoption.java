@@ -7,7 +7,9 @@ import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.kafka.StoredClaim;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Chooses the sessions of silent edges that this edge is to claim; rendezvous hashing shares them out. Their edge gets
@@ -27,19 +29,28 @@ final class Adoption {
     private final EdgeContext edge;
     private long rounds;
 
+    /** The edges that were down at the last look, and had no sessions. */
+    private Set<String> vacant = Set.of();
+
     Adoption(EdgeContext edge) {
         this.edge = edge;
     }
 
-    /** The claims to be succeeded now. To be called once in a round; linear in the sessions while an edge is down. */
+    /** The claims to be succeeded now. To be called once in a round; linear in the sessions while one that is down has any. */
     List<StoredClaim> due() {
         Peers peers = edge.peers();
-        boolean allAlive = edge.registry().checkpoints().keySet().stream().allMatch(peers::isResponsive);
-        if (++rounds % ROUNDS_PER_SWEEP != 0 && allAlive) {
+        Set<String> down = new HashSet<>(edge.registry().checkpoints().keySet());
+        down.removeIf(peers::isResponsive);
+        if (++rounds % ROUNDS_PER_SWEEP != 0 && vacant.containsAll(down)) {
+            vacant = down;
             return List.of();
         }
-        return edge.registry().clients().stream()
+        List<StoredClaim> owners = edge.registry().clients().stream()
                 .flatMap(client -> edge.registry().owner(client).stream())
+                .toList();
+        owners.forEach(owner -> down.remove(owner.edge()));
+        vacant = down;
+        return owners.stream()
                 .filter(owner -> peers.isSilent(owner.edge(), edge.timing().adoptAfter())
                         || (peers.isDown(owner.edge(), WILL_SILENCE) && hasDueWill(owner)))
                 .filter(owner -> peers.isChosen(Rendezvous.hash(owner.client()), any -> true))

@@ -178,13 +178,13 @@ final class Connects {
         next.since = edge.now();
         next.stored = request.expirySeconds() == 0 && request.will() == null;
         sessions.states.attach(own, taken, next.connection);
-        sessions.writer.whenStored(own, () -> {
+        own.written.connectWaiter = () -> {
             next.stored = true;
             if (taken.isPersistent() && taken.connection != null) {
                 broker.mark(own.client);
             }
             sessions.advance(own.client);
-        });
+        };
         broker.prepare(
                         own.client,
                         !next.resumed && request.brokerHasSession(),

@@ -214,8 +214,17 @@ final class HandOver {
         if (own.session != null) {
             edge.metrics().session("released");
         }
-        states.handOver(own);
+        Runnable reassignShared = states.handOver(own);
         claims.remove(own.client);
+        writer.afterCommit(() -> {
+            // a successor that has deleted the claim by now did not wait for the last cursor
+            if (edge.registry()
+                    .find(own.client, own.id)
+                    .filter(stored -> !stored.isOrphan())
+                    .isEmpty()) {
+                reassignShared.run();
+            }
+        });
     }
 
     /** Deletes the client's claim if nothing is left under it. */

@@ -190,12 +190,11 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     public CompletableFuture<Void> store(String client) {
         CompletableFuture<Void> stored = new CompletableFuture<>();
         OwnClaim own = claims.get(client);
-        if (own != null) {
-            writer.whenStored(own, () -> stored.complete(null));
-        }
         if (own == null || kafkaDown.getAsBoolean()) {
+            Optional.ofNullable(own).ifPresent(writer::changed);
             stored.complete(null);
         } else {
+            writer.whenStored(own, () -> stored.complete(null));
             waiters.add(new Waiter(edge.now() + Connects.OPTIONAL_MILLIS, stored));
         }
         return stored;

@@ -17,6 +17,7 @@ import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.StoredClaim;
+import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.HashMap;
 import java.util.List;
@@ -115,6 +116,7 @@ final class SessionStates {
             return deliveries.decode(stored.client(), new StoredOutbox(queue, pages), acknowledged);
         } catch (UndecodableException | IllegalArgumentException e) {
             LOG.warn("Ending the session of client {}, which cannot be read: {}", stored.client(), e.getMessage());
+            edge.metrics().dropped(DropReason.SESSION_ENDED, 1);
             return null;
         }
     }
@@ -136,6 +138,9 @@ final class SessionStates {
         session.isKnownToBroker = true;
         session.restored = false;
         session.movedHere = false;
+        if (wills.accepted(own.client)) {
+            writer.changed(own);
+        }
         table.connect(own.client, connection.number());
         connection.accept(sessionPresent, session.received);
         session.outbox.connected(
@@ -156,6 +161,7 @@ final class SessionStates {
         } else {
             wills.lost(own.client, expirySeconds, edge.now());
         }
+        own.written.connectWaiter = null;
         session.connection = null;
         session.online = false;
         session.disconnectedAt = edge.now();
@@ -183,15 +189,20 @@ final class SessionStates {
         }
     }
 
-    /** Forgets a session that goes on at another edge, but holds its interests. */
-    void handOver(OwnClaim own) {
+    /**
+     * Forgets a session that goes on at another edge, but holds its interests.
+     *
+     * @return see {@link DeliveryDispatcher#remove}
+     */
+    Runnable handOver(OwnClaim own) {
         Session session = own.session;
         wills.forget(own.client);
-        if (session != null) {
-            held.hold(own.client, subscriptions.table().ofClient(own.client));
-            remove(own);
-            deliveries.remove(session.outbox);
+        if (session == null) {
+            return () -> {};
         }
+        held.hold(own.client, subscriptions.table().ofClient(own.client));
+        remove(own);
+        return deliveries.remove(session.outbox);
     }
 
     private void remove(OwnClaim own) {
@@ -200,7 +211,7 @@ final class SessionStates {
         listeners.forEach(listener -> listener.removed(own.client));
     }
 
-    /** Whether nothing that the client has published, its will included, is on its way to Kafka. */
+    /** Whether no will and no QoS 2 publication of the client is on its way to Kafka. */
     boolean isSettled(OwnClaim own) {
         return !wills.isPublishing(own.client) && (own.session == null || own.session.received.isSettled());
     }

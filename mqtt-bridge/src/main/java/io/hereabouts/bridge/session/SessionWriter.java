@@ -111,6 +111,12 @@ final class SessionWriter {
         }
     }
 
+    /** Runs the task when Kafka has all that was written so far. */
+    void afterCommit(Runnable task) {
+        waiters.add(task);
+        schedule();
+    }
+
     /** Writes the session a last time, for the edge that takes it over. */
     void release(OwnClaim own) {
         // deletions follow their cursor, and the successor reads no further than the one that says "released"
@@ -138,8 +144,7 @@ final class SessionWriter {
     void forget(OwnClaim own) {
         own.phase = OwnClaim.Phase.GONE;
         dirty.remove(own);
-        waiters.addAll(own.written.waiters);
-        own.written.waiters.clear();
+        own.written.moveWaitersTo(waiters);
         schedule();
     }
 
@@ -175,7 +180,7 @@ final class SessionWriter {
 
     /** Before this offset the edge needs its deliveries only for what lagging cursors say. */
     long lowestNeeded() {
-        return Math.min(acknowledged.offset(), read.offset());
+        return Math.min(Math.min(acknowledged.offset(), read.offset()), deliveries.lowestNeeded());
     }
 
     /** The edge's checkpoint was read, or found deleted. */
@@ -278,7 +283,8 @@ final class SessionWriter {
                     : outbox.isLagging()
                             || (written.listsCopies && outbox.hasChanged() && roundBegin.offset() <= written.offset);
             long behind = consumed - written.offset;
-            if (outdated) {
+            // the consumer goes back if its Kafka topic was recreated
+            if (outdated || behind < 0) {
                 dirty.add(own);
             } else if (written.lagging
                     && behind > 0
@@ -299,8 +305,7 @@ final class SessionWriter {
         }
         entries.addAll(next);
         bytes += next.stream().mapToLong(SessionWriter::size).sum();
-        waiters.addAll(own.written.waiters);
-        own.written.waiters.clear();
+        own.written.moveWaitersTo(waiters);
     }
 
     private static int size(SessionLog.Entry entry) {

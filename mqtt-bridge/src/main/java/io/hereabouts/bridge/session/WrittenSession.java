@@ -16,6 +16,10 @@ final class WrittenSession {
     /** To be run when Kafka has the next write. */
     final List<Runnable> waiters = new ArrayList<>(0);
 
+    /** The same for the session's connection; it ends with that, so that none piles up while Kafka is down. */
+    @Nullable
+    Runnable connectWaiter;
+
     @Nullable
     SessionClaim claim;
 
@@ -35,4 +39,13 @@ final class WrittenSession {
     long offset;
 
     long at;
+
+    void moveWaitersTo(List<Runnable> commit) {
+        commit.addAll(waiters);
+        waiters.clear();
+        if (connectWaiter != null) {
+            commit.add(connectWaiter);
+            connectWaiter = null;
+        }
+    }
 }

@@ -93,7 +93,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
         List<Long> here = new ArrayList<>(handles.size());
         for (long handle : handles) {
             Group group = subscriptions.group(handle);
-            if (group != null && !live && routed.ref().offset() < failovers.reroutedUpTo(edge.value(), handle)) {
+            if (group != null && routed.ref().offset() < failovers.reroutedUpTo(edge.value(), handle)) {
                 continue;
             }
             if (group == null || isServedHere(handle, routed.message(), now)) {

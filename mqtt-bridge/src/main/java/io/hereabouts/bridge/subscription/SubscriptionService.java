@@ -49,19 +49,22 @@ public final class SubscriptionService {
     }
 
     /**
-     * Begins a subscription. It is granted when it is active; a plain one after two seconds at the latest, and at once
-     * while Kafka is known to be down.
+     * Begins a subscription. It is granted when it is active; a plain one after two seconds at the latest, unless
+     * its session is catching up, and at once while Kafka is known to be down.
      *
      * @param timeout after which one with a constraint is refused
      */
     public PendingFilter subscribe(Subscription wanted, long connection, Duration timeout) {
         long plainMillis = kafkaDown.getAsBoolean() ? 0 : Math.min(timeout.toMillis(), PLAIN_TIMEOUT.toMillis());
-        long millis = wanted.isHidden() ? timeout.toMillis() : plainMillis;
+
         CompletableFuture<Verdict> verdict = new CompletableFuture<>();
         // set by one task of the edge's thread, and read by a later one
         AtomicReference<PendingSubscription> pending = new AtomicReference<>();
         runtime.loop().execute(() -> {
             if (sessions.isCurrent(wanted.client(), connection)) {
+                boolean waitsLong =
+                        wanted.isHidden() || (plainMillis > 0 && subscriptions.isCatchingUp(wanted.client()));
+                long millis = waitsLong ? timeout.toMillis() : plainMillis;
                 pending.set(subscriptions.begin(wanted, runtime.now(), millis, completing(verdict)));
             } else {
                 verdict.complete(new Verdict(ReasonCode.QUOTA_EXCEEDED, "the client is gone"));

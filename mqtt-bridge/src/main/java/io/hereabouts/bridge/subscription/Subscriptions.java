@@ -107,7 +107,7 @@ public final class Subscriptions {
             refuse(
                     pendingSubscription,
                     ReasonCode.QUOTA_EXCEEDED,
-                    "deliveries could not be told from those for another subscription");
+                    "deliveries could not be distinguished from those for another subscription");
             return pendingSubscription;
         }
         rememberGroup(wanted);
@@ -175,6 +175,10 @@ public final class Subscriptions {
     public boolean areSettled(String client) {
         return table.ofClient(client).stream()
                 .allMatch(subscription -> interests.isSettled(subscription.interest(edge)));
+    }
+
+    boolean isCatchingUp(String client) {
+        return sessions.isCatchingUp(client);
     }
 
     /** Whether the interest is held or asked for. */

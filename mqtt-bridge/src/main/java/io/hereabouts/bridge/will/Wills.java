@@ -42,6 +42,10 @@ public final class Wills {
             this.client = client;
             this.will = will;
         }
+
+        boolean isOfLostConnection() {
+            return due != Long.MAX_VALUE;
+        }
     }
 
     private final Publisher publisher;
@@ -64,13 +68,13 @@ public final class Wills {
         return bytes + will.bytes() <= MAX_BYTES;
     }
 
-    /** A connection has resumed or begun its session: an earlier will is discarded unless it is due. */
+    /** A connection has resumed or begun its session: an earlier will that is not due waits for its CONNACK. */
     public void connected(String client, @Nullable ClientWill will, long now) {
         for (Entry before : unpublished(client)) {
             if (before.due <= now) {
                 publish(before);
             } else {
-                discard(before, "returned");
+                waiting.remove(before);
             }
         }
         if (will != null) {
@@ -78,14 +82,28 @@ public final class Wills {
         }
     }
 
+    /** The connection is accepted; returns whether an earlier will was discarded. */
+    public boolean accepted(String client) {
+        List<Entry> earlier =
+                unpublished(client).stream().filter(Entry::isOfLostConnection).toList();
+        earlier.forEach(entry -> discard(entry, "returned"));
+        return !earlier.isEmpty();
+    }
+
     /** The client has sent a DISCONNECT with reason 0x00. */
     public void disconnected(String client) {
         unpublished(client).forEach(entry -> discard(entry, "disconnected"));
     }
 
-    /** The connection has ended before it was accepted. */
+    /** The connection has ended before it was accepted: an earlier will stays. */
     public void refused(String client) {
-        unpublished(client).forEach(entry -> discard(entry, "refused"));
+        for (Entry entry : unpublished(client)) {
+            if (entry.isOfLostConnection()) {
+                waiting.add(entry);
+            } else {
+                discard(entry, "refused");
+            }
+        }
     }
 
     /** The connection is lost; its session lasts so many seconds more. */

@@ -78,8 +78,36 @@ class DeliveryDispatcherTest {
         assertThat(link.take()).containsExactly("10");
     }
 
+    @Test
+    void shouldNotDeliverAtQos0WhatTheOldEdgeOfASessionHasDelivered() {
+        Watermarks seen = new Watermarks();
+        seen.advance(edge.log
+                .append(EdgeId.of("old"), 12, ScriptedLog.publication("12", 1, 0), 1L)
+                .delivery());
+        Outbox moved = new Outbox("moved", new Progress(EdgeId.of("old"), 1, seen), edge.outboxes());
+        dispatcher.resume(moved);
+        RecordingLink link = connect(moved, 0);
+
+        receive(10, 11, 12, 13);
+
+        assertThat(link.take()).containsExactly("13");
+    }
+
+    @Test
+    void shouldKeepTheDeliveriesAtWhichAMovedSessionWillGoOn() {
+        receive(10, 11);
+        Outbox moved = new Outbox("moved", new Progress(EdgeId.of("old"), 0, new Watermarks()), edge.outboxes());
+        dispatcher.resume(moved);
+        receive(12, 13);
+
+        assertThat(dispatcher.lowestNeeded()).isEqualTo(2);
+        dispatcher.end(moved);
+        assertThat(dispatcher.lowestNeeded()).isEqualTo(Long.MAX_VALUE);
+    }
+
     private Outbox caughtUp(String client) {
-        Outbox outbox = new Outbox(client, new Progress(EDGE, 0, new Watermarks(), false), edge.outboxes());
+        Outbox outbox = new Outbox(client, new Progress(EDGE, 0, new Watermarks()), edge.outboxes());
+        outbox.progress.catchingUp = false;
         edge.outboxes().add(outbox);
         return outbox;
     }

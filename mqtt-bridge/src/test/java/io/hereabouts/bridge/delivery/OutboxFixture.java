@@ -54,7 +54,7 @@ public final class OutboxFixture {
     }
 
     Outbox open(String client) {
-        Outbox outbox = new Outbox(client, new Progress(EDGE, 0, null, false), outboxes);
+        Outbox outbox = new Outbox(client, new Progress(EDGE, 0, null), outboxes);
         outboxes.add(outbox);
         return outbox;
     }

@@ -78,6 +78,19 @@ class WillsTest {
     }
 
     @Test
+    void shouldKeepADelayedWillIfTheNextConnectionIsRefused() {
+        ClientWill first = will("first", 30);
+        wills.connected("c", first, 0);
+        wills.lost("c", FOREVER, 0);
+        wills.connected("c", will("second", 0), 1_000);
+        wills.refused("c");
+
+        wills.tick(30_000);
+
+        assertThat(published).containsExactly(first);
+    }
+
+    @Test
     void shouldDiscardItAtADisconnectARefusalOrAReturnInTime() {
         List.of("disconnected", "refused", "returned").forEach(client -> wills.connected(client, will(client, 30), 0));
 
@@ -85,6 +98,7 @@ class WillsTest {
         wills.refused("refused");
         wills.lost("returned", FOREVER, 0);
         wills.connected("returned", null, 29_999);
+        wills.accepted("returned");
         wills.tick(Long.MAX_VALUE);
 
         assertThat(published).isEmpty();

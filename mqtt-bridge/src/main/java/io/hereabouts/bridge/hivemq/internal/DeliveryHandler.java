@@ -23,16 +23,16 @@ import io.hereabouts.schemas.avro.Publication;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import io.netty.util.collection.IntObjectHashMap;
-import io.netty.util.collection.IntObjectMap;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,9 @@ final class DeliveryHandler extends ChannelDuplexHandler {
     private final ClientPipeline.Listener listener;
     private final IntSupplier receiveMaximum;
     private final InstantSource clock;
-    private final IntObjectMap<Boolean> unacknowledged = new IntObjectHashMap<>(2);
+    /** Not an open-addressing map: it would take linear time to remove one of consecutive packet ids. */
+    private final Set<Integer> unacknowledged = new HashSet<>(2);
+
     private final Deque<Held> held = new ArrayDeque<>(0);
     private List<Acknowledgement> acknowledgements = new ArrayList<>(0);
     private @Nullable ChannelHandlerContext context;
@@ -101,10 +103,10 @@ final class DeliveryHandler extends ChannelDuplexHandler {
                 held.add(new Held(publish, promise));
                 return;
             }
-            unacknowledged.put(publish.getPacketIdentifier(), Boolean.TRUE);
+            unacknowledged.add(publish.getPacketIdentifier());
         } else if (message instanceof PUBREL pubrel) {
             // after a reconnect it is the first packet of its exchange
-            unacknowledged.put(pubrel.getPacketIdentifier(), Boolean.TRUE);
+            unacknowledged.add(pubrel.getPacketIdentifier());
         }
         var unused = ctx.write(message, promise);
     }
@@ -140,7 +142,7 @@ final class DeliveryHandler extends ChannelDuplexHandler {
 
     /** Returns whether the packet id is the outbox's. All that is read at once is reported together. */
     private boolean report(ChannelHandlerContext ctx, Acknowledgement.Kind kind, int packetId) {
-        if (kind != Acknowledgement.Kind.RECEIVED && unacknowledged.remove(packetId) != null && !held.isEmpty()) {
+        if (kind != Acknowledgement.Kind.RECEIVED && unacknowledged.remove(packetId) && !held.isEmpty()) {
             // not while HiveMQ is still encoding a message
             ctx.executor().execute(() -> writeHeld(ctx));
         }
@@ -161,7 +163,7 @@ final class DeliveryHandler extends ChannelDuplexHandler {
     private void writeHeld(ChannelHandlerContext ctx) {
         while (!held.isEmpty() && unacknowledged.size() < quota && isOpen(ctx)) {
             Held next = held.remove();
-            unacknowledged.put(next.publish().getPacketIdentifier(), Boolean.TRUE);
+            unacknowledged.add(next.publish().getPacketIdentifier());
             var unused = ctx.write(next.publish(), next.promise());
         }
         ctx.flush();

@@ -135,6 +135,10 @@ final class PublishHandler extends ChannelDuplexHandler {
                     packetId,
                     taken.stored(),
                     publish.getQoS() == QoS.AT_LEAST_ONCE ? new PUBACK(packetId) : new PUBREC(packetId)));
+            if (taken.stored().isCompletedExceptionally()) {
+                // the next PUBLISH would overtake it; the connection ends when its answer is due
+                closing = () -> {};
+            }
         } else if (outcome instanceof PublishIntake.Refused refused) {
             refuse(ctx, publish, refused);
         }

@@ -27,6 +27,6 @@ public interface PublishIntake {
 
     Outcome received(PublishPacket publish);
 
-    /** A QoS 2 packet id is free again; completes when the client may be told so. */
+    /** A QoS 2 packet id is free again; completes when the client may be answered. */
     CompletableFuture<Void> released(int packetId);
 }

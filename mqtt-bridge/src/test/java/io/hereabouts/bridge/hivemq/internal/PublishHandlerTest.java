@@ -138,6 +138,21 @@ class PublishHandlerTest {
     }
 
     @Test
+    void shouldTakeNoPublishAfterOneThatTheBufferHasRefused() {
+        receive(QoS.AT_LEAST_ONCE, 1, new PublishIntake.Taken(kafka));
+        receive(
+                QoS.AT_LEAST_ONCE,
+                2,
+                new PublishIntake.Taken(CompletableFuture.failedFuture(new IllegalStateException("full"))));
+        receive(QoS.AT_LEAST_ONCE, 3, TO_BROKER);
+        kafka.complete(null);
+
+        assertThat(written(channel)).containsExactly("PUBACK 1");
+        assertThat(passedOn(channel)).isEmpty();
+        assertThat(disconnects).containsExactly("QUOTA_EXCEEDED Kafka has not acknowledged the PUBLISH: full");
+    }
+
+    @Test
     void shouldDisconnectWhenKafkaTakesTooLong() {
         handler = handler(Duration.ZERO);
         channel = Channels.authenticated(handler);
