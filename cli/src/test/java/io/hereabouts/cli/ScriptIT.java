@@ -43,7 +43,9 @@ class ScriptIT {
                         flags("", "world", "import", small, large),
                         flags("", "world", "import", "--manifest", small),
                         flags("", "world", "import", "--config", small, "--sql=select")))
-                .allSatisfy(flags -> assertThat(flags).contains(PARALLEL).doesNotContain(C1_ONLY));
+                .allSatisfy(flags -> assertThat(flags)
+                        .contains(PARALLEL, "-XX:MaxInlineLevel=9")
+                        .doesNotContain(C1_ONLY));
     }
 
     @Test

@@ -308,6 +308,7 @@ class RetainedIT {
      * retained or live, whatever the moment.
      */
     @Test
+    @Tag("slow")
     void shouldEndWithTheLastWhateverTheMomentOfTheSubscribe() throws Exception {
         int asRetained = 0;
         int live = 0;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -330,6 +331,7 @@ class SharedSubscriptionIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldShareWithMosquittoAndReportStatusAndExplainIt() throws Exception {
         Process mosquitto = clients.add(new Running(new ProcessBuilder(
                                 "stdbuf",

@@ -51,6 +51,7 @@ class BridgedMessagesIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldBridgeEachMessageOnceInOrderAndWithoutLoops() {
         Edge east = edge("east");
         Edge west = edge("west");

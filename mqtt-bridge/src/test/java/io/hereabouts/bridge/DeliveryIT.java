@@ -34,6 +34,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -358,6 +359,7 @@ class DeliveryIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldBoundTheBuffersOfAllSlowConsumersAndServeTheOthers() throws Exception {
         pipeline.define(N, "x");
         Edge edge = edge(10, 1_000, 20_000, false);
@@ -383,6 +385,7 @@ class DeliveryIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldDisconnectASlowConsumerIfConfiguredAndKeepItsSession() {
         pipeline.define(N, "x");
         Edge edge = edge(10, 50, 1 << 20, true);

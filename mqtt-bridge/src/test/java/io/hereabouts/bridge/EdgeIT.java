@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EdgeIT {
@@ -73,6 +74,7 @@ class EdgeIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldContinueAfterAnUnacknowledgedMessageExpiredWhileItsClientWasOffline() {
         try (EdgeStack stack = new EdgeStack();
                 ScriptedPipeline pipeline = stack.pipeline()) {

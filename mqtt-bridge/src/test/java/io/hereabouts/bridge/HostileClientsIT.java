@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -249,6 +250,7 @@ class HostileClientsIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSurviveManyBombsOfUserPropertiesAtOnce() throws Exception {
         byte[] bomb = RawMqtt.userProperties(400_000, "", "");
         ExecutorService threads = Executors.newFixedThreadPool(20);
@@ -311,6 +313,7 @@ class HostileClientsIT {
 
     /** Such a session ends a moment after its connection. */
     @Test
+    @Tag("slow")
     void shouldLetAClientBackWhoseSessionIsJustEnding() throws Exception {
         for (int i = 0; i < 200; i++) {
             try (RawMqtt client = raw("127.0.0.1")) {

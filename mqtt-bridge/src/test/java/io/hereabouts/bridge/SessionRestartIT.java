@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,6 +100,7 @@ class SessionRestartIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldStoreAPayloadWithNoSessionThatWaitsForIt() {
         int clients = 8;
         byte[] incompressible = new byte[1_000_000];
@@ -134,6 +136,7 @@ class SessionRestartIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldResumeAClientThatWasInTheMiddleOfAQos2Exchange() throws Exception {
         Edge first = stack.persistentEdge(directory);
         MqttTestClient publisher = stack.client(first, "p");
@@ -200,6 +203,7 @@ class SessionRestartIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveUpSessionsThatGoToAnotherEdgeBeforeOrAfterTheRestart() {
         Edge first = stack.persistentEdge(directory);
         for (String id : List.of("before", "after")) {

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,6 +77,7 @@ class ChangingWorldIT extends ResolverFixture {
     /** Each asks a world of its own, or one database by connections of its own. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldShareTheNeighborhoods(boolean postgis) throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         List<FaultyWorld> worlds = new ArrayList<>();

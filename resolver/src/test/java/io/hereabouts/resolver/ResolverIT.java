@@ -24,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ResolverIT extends ResolverFixture {
@@ -267,6 +268,7 @@ class ResolverIT extends ResolverFixture {
     }
 
     @Test
+    @Tag("slow")
     void shouldAnswerKnownNeighborhoodsQuickly() throws Exception {
         launch(Duration.ofMinutes(1));
         edge.answer(edge.join(ZONE_55, "warm/up"));

@@ -74,10 +74,10 @@ public final class Processes {
     }
 
     private static Jvm measured(Component component) {
-        List<String> collector = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.matches("-XX:\\+Use\\w+GC"))
+        List<String> tuning = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.matches("-XX:(\\+Use\\w+GC|.*(Compiler|Inline).*)"))
                 .toList();
-        return jvm(component).options(MEASURED_OPTIONS).options(collector).options(inheritedOptions());
+        return jvm(component).options(MEASURED_OPTIONS).options(tuning).options(inheritedOptions());
     }
 
     private static Jvm small(Component component) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.GeometryFactory;
@@ -138,6 +139,7 @@ final class PostgisWorldIT extends WorldModelContract {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotWaitForEverForADatabaseThatIsSilent() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         try (FaultProxy proxy = FaultProxy.to(database.host(), database.port())) {
@@ -153,6 +155,7 @@ final class PostgisWorldIT extends WorldModelContract {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotWaitForEverForChangesOfADatabaseThatIsSilent() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         try (FaultProxy proxy = FaultProxy.to(database.host(), database.port())) {
