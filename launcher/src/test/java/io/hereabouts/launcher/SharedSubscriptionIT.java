@@ -309,6 +309,18 @@ class SharedSubscriptionIT {
     }
 
     @Test
+    void shouldNotDeliverAboveTheQosThatHivemqGrantsAPlainGroup() {
+        MqttTestClient subscriber = member(stack.east, "downgraded", 0).client;
+        assertThat(subscriber.subscribeAsync("$share/g/downgraded", 2).join()).isEqualTo(Ack.granted(1));
+
+        publisher.publish("downgraded", MqttQos.EXACTLY_ONCE, "0", "entity", ENTITIES.get(0));
+
+        await().untilAsserted(() -> assertThat(subscriber.received())
+                .singleElement()
+                .matches(each -> each.getQos() == MqttQos.AT_LEAST_ONCE));
+    }
+
+    @Test
     void shouldLetHivemqShareWhatIsPlain() {
         GroupMember one = member(stack.west, "plain-1", 0);
         GroupMember two = member(stack.west, "plain-2", 0);

@@ -90,6 +90,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var subscribing = new SubscriptionService(
                 runtime, producers.kafkaDown(), subscriptions, sessions.storage(), List.of(statuses, retained));
 
+        store.withdrawStale();
         consumer.follow(new DeliveryConsumer.Targets(
                 dispatcher, subscriptions, statuses, sessions::interestsChanged, shared::capacity));
         retained.start(dispatcher::position);

@@ -244,10 +244,11 @@ public final class HiveMqBroker implements Broker {
      * Runs an operation after the client's earlier ones, and not on the calling thread, since HiveMQ reads its store at
      * once. Completes empty if it fails, as for a client that has gone, or if HiveMQ is not running.
      */
+    @SuppressWarnings("UnnecessaryMethodReference") // given the pool itself, the JDK starts a thread each on two cores
     private <T> CompletableFuture<Optional<T>> inOrder(String client, Supplier<CompletableFuture<T>> operation) {
         CompletableFuture<Optional<T>> result = new CompletableFuture<>();
         CompletableFuture<?> before = Objects.requireNonNullElse(operations.put(client, result), done());
-        // named, because on two cores the default executor starts a thread for each task
+
         var unused = before.thenComposeAsync(
                         done -> running ? operation.get() : CompletableFuture.<T>completedFuture(null),
                         ForkJoinPool.commonPool()::execute)

@@ -123,7 +123,10 @@ final class SubscribeRules {
                     "not authorized to subscribe to " + filter
                             + (neighborhood.isPresent() ? " in this neighborhood" : " without a neighborhood"));
         }
-        Subscription wanted = new Subscription(client, inner, subscribed.share(), valid.constraint(), options);
+        // HiveMQ grants a plain shared subscription no more than QoS 1
+        boolean isDowngraded = shared && valid.constraint().name().isEmpty();
+        Subscription wanted = new Subscription(
+                client, inner, subscribed.share(), valid.constraint(), isDowngraded ? options.atMost(1) : options);
         return wanted.isHidden() ? hidden(wanted) : new Serve(wanted);
     }
 

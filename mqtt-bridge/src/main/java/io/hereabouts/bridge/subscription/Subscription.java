@@ -25,7 +25,12 @@ public record Subscription(
      * @param identifier MQTT's subscription identifier
      */
     public record Options(
-            int qos, boolean noLocal, boolean retainAsPublished, int retainHandling, @Nullable Integer identifier) {}
+            int qos, boolean noLocal, boolean retainAsPublished, int retainHandling, @Nullable Integer identifier) {
+        /** The same with no higher QoS than this. */
+        public Options atMost(int maxQos) {
+            return new Options(Math.min(qos, maxQos), noLocal, retainAsPublished, retainHandling, identifier);
+        }
+    }
 
     /** What makes a subscription replace another. */
     public record Key(String client, SubscribedFilter filter, Optional<String> name) {}

@@ -42,9 +42,7 @@ public final class SubscriptionStore {
                 config.timing().retry().toMillis(),
                 new SecureRandom().nextLong() >>> 2);
         WithdrawnInterestReader withdrawn = WithdrawnInterestReader.follow(runtime);
-        List<StoredInterest> found = StoredInterest.find(config.kafka(), config.topics(), config.edge());
-        // by then the restored sessions hold theirs
-        runtime.beforeClients(() -> runtime.loop().execute(() -> found.forEach(this::withdrawUnlessHeld)));
+
         runtime.every(EdgeRuntime.TICK, () -> subscriptions.tick(runtime.now()));
         runtime.every(config.timing().reconcile(), () -> renew(withdrawn.stillWithdrawn()));
         runtime.sampledGauge("hereabouts.edge.subscriptions", subscriptions.table()::size);
@@ -60,6 +58,16 @@ public final class SubscriptionStore {
     /** Whether Kafka has acknowledged all interests. */
     public boolean isFlushed() {
         return writer.isFlushed();
+    }
+
+    /**
+     * Withdraws the interests of an earlier run that no restored session holds. Routers would choose this edge for their
+     * groups while the broker is still starting. Not for the edge's thread.
+     */
+    public void withdrawStale() {
+        EdgeConfig config = runtime.config();
+        List<StoredInterest> found = StoredInterest.find(config.kafka(), config.topics(), config.edge());
+        runtime.loop().execute(() -> found.forEach(this::withdrawUnlessHeld));
     }
 
     private void withdrawUnlessHeld(StoredInterest stored) {

@@ -124,11 +124,13 @@ public final class ClientPipeline {
         execute(() -> deliveries.send(packets, written));
     }
 
-    /** Ends the connection with a DISCONNECT; without one if it has had no CONNACK. */
+    /** Ends the connection with a DISCONNECT; with a CONNACK instead if it waits for that. */
     public void disconnect(ReasonCode code, String reason) {
         execute(() -> {
             MQTTMessageDecoder decoder = channel.pipeline().get(MQTTMessageDecoder.class);
-            if (decoder == null || !connection.isAccepted()) {
+            if (decoder != null && connection.holdsConnack()) {
+                connection.refuse(code == ReasonCode.NOT_AUTHORIZED ? code : ReasonCode.SERVER_UNAVAILABLE, reason);
+            } else if (decoder == null || !connection.isAccepted()) {
                 close();
             } else if (!ClientConnectionContext.of(channel).getClientState().disconnectingOrDisconnected()) {
                 ((MqttServerDisconnector) Fields.get(decoder, "mqttServerDisconnector"))

@@ -61,6 +61,10 @@ final class ConnectionHandler extends ChannelDuplexHandler {
         }
     }
 
+    boolean holdsConnack() {
+        return held != null;
+    }
+
     boolean isAccepted() {
         return accepted;
     }
