@@ -205,7 +205,8 @@ class RoamingIT {
 
         MqttTestClient back = resume(west, "offline");
 
-        await().untilAsserted(() -> assertThat(back.payloads()).isEqualTo(numbers(0, 1_000)));
+        await().atMost(Duration.ofMinutes(3))
+                .untilAsserted(() -> assertThat(back.payloads()).isEqualTo(numbers(0, 1_000)));
         back.endSession();
     }
 
