@@ -53,7 +53,7 @@ class CommandsIT {
             roles:
               anybody:
                 publish: [{topics: 'a/#', about: anything}]
-                subscribe: [{topics: 'a/#'}]
+                subscribe: [{topics: 'a/#', geofences: true}]
               owner:
                 publish: [{topics: 'own/#', about: anything}]
                 subscribe: [{topics: 'own/#'}]
@@ -229,6 +229,46 @@ class CommandsIT {
         assertThat(lines.get(0).path("neighborhoodIds").toString()).isEqualTo("[\"near\"]");
         assertThat(lines.get(1).path("payload").asText()).contains("57");
         assertThat(lines).allMatch(line -> line.path("entity").asText().equals("d1"));
+    }
+
+    @Test
+    @Order(41)
+    void shouldSubscribeAndPublishByGeofences() throws Exception {
+        Running car = running(
+                "sub",
+                "-p",
+                String.valueOf(stack.mqttPort()),
+                "-t",
+                "a/#",
+                "-C",
+                "1",
+                "-W",
+                "120",
+                "--json",
+                "--location",
+                "geo:52.5,13.4",
+                "--geofence",
+                "AROUND (500)",
+                "--geofence-id",
+                "ahead",
+                "--content-filter",
+                "payload > 2");
+        Path far = Files.writeString(directory.resolve("far.wkt"), "POLYGON ((0 0, 1 0,\n1 1, 0 0))\n");
+
+        for (String[] more : new String[][] {
+            {"-m", "3", "--location", "POINT (13.5 52.5)"},
+            {"-m", "2", "--location", "POINT (13.4 52.5)"},
+            {"-m", "4", "--location", "POINT (13.4 52.5)", "--geofence", far.toString()},
+            {"-m", "5", "--location", "POINT (13.4 52.5)", "--geofence", "AROUND (1)"}
+        }) {
+            String[] pub = {"pub", "-p", String.valueOf(stack.mqttPort()), "-i", "sensor", "-t", "a/b", "-q", "1"};
+            assertThat(CommandResult.of(pub, more).code()).isZero();
+        }
+
+        JsonNode got = car.result.get().json();
+        assertThat(got.path("payload").asText()).isEqualTo("5");
+        assertThat(got.path("geofenceIds")).hasToString("[\"ahead\"]");
+        assertUsage(mqtt("pub", "-t", "a/b", "-m", "x", "--location", "POINT (0 91)"), "--location: lon 0.0, lat 91.0");
     }
 
     @Test
@@ -456,8 +496,6 @@ class CommandsIT {
     }
 
     private Running subscriber(String topics, String count, String... connection) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
         String[] args = {
             "sub",
             "-t",
@@ -474,12 +512,13 @@ class CommandsIT {
             "120",
             "--json"
         };
-        Running running = new Running(
-                err,
-                CompletableFuture.supplyAsync(() -> CommandResult.of(
-                        out,
-                        err,
-                        Stream.of(args, connection).flatMap(Stream::of).toArray(String[]::new))));
+        return running(Stream.of(args, connection).flatMap(Stream::of).toArray(String[]::new));
+    }
+
+    private static Running running(String... sub) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        Running running = new Running(err, CompletableFuture.supplyAsync(() -> CommandResult.of(out, err, sub)));
         await().until(() -> err.toString().contains("subscribed") || running.result.isDone());
         return running;
     }

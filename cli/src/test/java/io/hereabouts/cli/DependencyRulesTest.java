@@ -25,12 +25,17 @@ class DependencyRulesTest {
     };
 
     @ArchTest
-    static final ArchRule modelSeesTheJdkAndJtsOnly = classes()
+    static final ArchRule modelSeesTheJdkAndGeometryOnly = classes()
             .that()
             .resideInAPackage("io.hereabouts.model..")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("io.hereabouts.model..", "java..", "org.locationtech.jts..", "org.jspecify..");
+            .resideInAnyPackage(
+                    "io.hereabouts.model..",
+                    "java..",
+                    "org.locationtech.jts..",
+                    "net.sf.geographiclib..",
+                    "org.jspecify..");
 
     @ArchTest
     static final ArchRule schemasSeesTheModelOnly = noClasses()

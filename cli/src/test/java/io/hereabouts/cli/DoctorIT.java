@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -174,6 +175,32 @@ class DoctorIT {
                         .out())
                 .contains("http://127.0.0.1:1/clients does not answer");
         client.disconnect();
+    }
+
+    @Test
+    @Order(3)
+    void shouldExplainWhichCheckOfAPublicationFails() {
+        try (MqttTestClient car = MqttTestClient.connected(mqttPort, "car")) {
+            car.publish("hereabouts/location", MqttQos.AT_LEAST_ONCE, "POINT (13.4 52.5)");
+            car.subscribe("t/#", MqttQos.AT_LEAST_ONCE, "geofence", "AROUND (500)", "content-filter", "payload > 2");
+
+            await().untilAsserted(() -> assertThat(failedChecks("--location", "POINT (13.4 52.5)", "-m", "3"))
+                    .isEmpty());
+            assertThat(failedChecks("--location", "POINT (0 0)", "--geofence", "AROUND (9)", "-m", "2"))
+                    .satisfiesExactly(
+                            line -> assertThat(line).endsWith("POINT (0 0) is outside its geofence"),
+                            line -> assertThat(line).endsWith("the client is outside the message's geofence"),
+                            line -> assertThat(line).endsWith("content filter payload > 2 is false"));
+        }
+    }
+
+    private List<String> failedChecks(String... publication) {
+        CommandResult result = explain(Stream.concat(Stream.of("--client", "car"), Stream.of(publication))
+                .toArray(String[]::new));
+        List<String> failed =
+                result.out().lines().filter(line -> line.contains("BUT")).toList();
+        assertThat(result.code()).as(result.out()).isEqualTo(failed.isEmpty() ? 0 : 1);
+        return failed;
     }
 
     private CommandResult explain(String... args) {

@@ -55,8 +55,8 @@ class ExplanationIT {
 
     /** When Kafka took the lease. */
     private long subscribeAndRenew(KafkaConnection kafka) throws Exception {
-        StoredSubscription plain =
-                new StoredSubscription("a/#", "", NeighborhoodId.EVERYWHERE.value(), "", 1, false, false, 0, null);
+        StoredSubscription plain = new StoredSubscription(
+                "a/#", "", NeighborhoodId.EVERYWHERE.value(), "", false, "", "", 1, false, false, 0, null);
         EdgeLease lease = new EdgeLease("host", topics.deliveries(EDGE), 1, WRONG_CLOCK, 1, "run");
         try (TopicAdmin admin = new TopicAdmin(kafka, topics);
                 KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {

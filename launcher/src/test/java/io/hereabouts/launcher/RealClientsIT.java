@@ -259,20 +259,36 @@ class RealClientsIT {
         String inside = new Oracle(CITY.entities(), List.of())
                 .resolve(parse(CITY.twoStageDescriptor()))
                 .first();
+        assertThat(example(run, file, descriptor.toString(), inside))
+                .singleElement()
+                .asString()
+                .startsWith("got traffic/now ")
+                .contains("entity:" + inside, "neighborhood-id:near", "{\"speed\": 57}");
+    }
+
+    static Stream<Arguments> geofenceExamples() {
+        return examples().filter(each -> !each.get()[0].equals("PahoJava.java"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("geofenceExamples")
+    void shouldRunTheExamplesOfGeofences(String file, List<String> run) throws Exception {
+        assertThat(example(run, "geofences/" + file)).containsExactly("got warnings/ice {\"level\": 3}");
+    }
+
+    /** The lines in which an example says what it got; it must succeed. */
+    private List<String> example(List<String> run, String file, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("timeout", "60"));
         command.addAll(run);
-        command.add(EXAMPLES.resolve(file).toString());
-        command.addAll(List.of(String.valueOf(stack.mqttPort()), descriptor.toString(), inside));
+        command.addAll(List.of(EXAMPLES.resolve(file).toString(), String.valueOf(stack.mqttPort())));
+        command.addAll(List.of(arguments));
         Process example = start(
                 Map.of("NODE_PATH", new File("target/clients/node_modules").getAbsolutePath()),
                 command.toArray(String[]::new));
         try (BufferedReader lines = lines(example)) {
             List<String> printed = lines.lines().toList();
             assertThat(example.waitFor()).as(String.join("\n", printed)).isZero();
-            assertThat(printed.stream().filter(line -> line.startsWith("got traffic/now ")))
-                    .singleElement()
-                    .asString()
-                    .contains("entity:" + inside, "neighborhood-id:near", "{\"speed\": 57}");
+            return printed.stream().filter(line -> line.startsWith("got ")).toList();
         }
     }
 

@@ -20,6 +20,7 @@ import io.hereabouts.replay.ReplayReport;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.replay.mqtt.MqttPublicationSink;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
@@ -152,7 +153,7 @@ class ReplayMqttIT {
             assertThat(e.report().sent())
                     .isBetween(e.report().acknowledged(), e.report().acknowledged() + 10);
         }
-        assertThatThrownBy(() -> MqttPublicationSink.open(edge(1), Mqtt5Client.builder()))
+        assertThatThrownBy(() -> MqttPublicationSink.open(edge(1), Mqtt5Client.builder(), UserPropertyNames.DEFAULT))
                 .isInstanceOf(SinkFailedException.class)
                 .hasMessageContaining("cannot connect to 127.0.0.1:1");
     }
@@ -161,7 +162,8 @@ class ReplayMqttIT {
     void shouldFailAtOnceWhenTheEdgeDisconnectsForWhatWouldComeAgain() throws Exception {
         Mapping mapping = Mapping.parse(MAPPING.replace("{id} {at}", "{at}" + "y".repeat(1_100_000)));
         Path file = Files.writeString(directory.resolve("large.csv"), "id,topic,at\ndetector/1,large,1\n");
-        try (MqttPublicationSink sink = MqttPublicationSink.open(edge(stack.mqttPort()), Mqtt5Client.builder())) {
+        try (MqttPublicationSink sink =
+                MqttPublicationSink.open(edge(stack.mqttPort()), Mqtt5Client.builder(), UserPropertyNames.DEFAULT)) {
             ReplayFailedException e = catchThrowableOfType(
                     ReplayFailedException.class,
                     () -> Replay.run(

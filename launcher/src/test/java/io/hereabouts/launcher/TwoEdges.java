@@ -34,6 +34,7 @@ final class TwoEdges implements AutoCloseable {
     final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     final KafkaConnection kafka;
     final TopicCatalogue topics;
+    final InMemoryWorld world;
     final Edge east;
     final Edge west;
     /** The proxy between clients and east. */
@@ -59,7 +60,7 @@ final class TwoEdges implements AutoCloseable {
             Router router = started.add(
                     Router.launch(RouterConfig.builder(kafka, topics).build(), meters));
             router.awaitRunning(Duration.ofMinutes(1));
-            InMemoryWorld world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
+            world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
             world.apply(ChangeSet.upsert(CITY.entities()));
             started.add(
                     Resolver.launch(ResolverConfig.withDefaults(kafka, topics).withEdgeExpiry(expiry), world, meters));

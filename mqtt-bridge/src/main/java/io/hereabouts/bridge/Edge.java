@@ -4,6 +4,7 @@ import io.hereabouts.bridge.cluster.ClusterMember;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryConsumer;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.KafkaDeliveryLog;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
@@ -14,6 +15,7 @@ import io.hereabouts.bridge.hivemq.HiveMqBroker;
 import io.hereabouts.bridge.hivemq.Interceptors;
 import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
 import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
+import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
@@ -66,7 +68,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var sessionTopic = new SessionTopic(runtime);
 
         var broker = new HiveMqBroker(runtime);
-        var table = new SessionTable();
+        var table = new SessionTable(new ClientLocations(config.publish().locationMaxAge()));
         var writer = new PublicationWriter(
                 producers,
                 config.topics().at(initial.published()),
@@ -76,9 +78,10 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var generations = member.followGenerations(initial, writer, subscriptions);
         var statuses = new StatusTopics(runtime, subscriptions, broker::sendStatus);
         var logs = new KafkaDeliveryLog(runtime, generations);
-        var shared = SharedSubscriptions.start(runtime, sessionTopic.peers(), table, store, writer, logs);
-        var outboxes = new Outboxes(config, runtime.metrics(), runtime.clock(), logs, shared);
-        var retained = new RetainedPublications(runtime, producers, writer, generations, subscriptions, outboxes);
+        var fanOut = new FanOut(subscriptions.table(), table, runtime.metrics(), System::nanoTime);
+        var shared = SharedSubscriptions.start(runtime, sessionTopic.peers(), fanOut, store, writer, logs);
+        var outboxes = new Outboxes(config, runtime.metrics(), runtime.clock(), logs, fanOut, shared);
+        var retained = new RetainedPublications(runtime, writer, broker, generations, subscriptions, outboxes);
         var security = new Security(runtime, subscriptions, generations);
         var publishing = new Publishing(runtime, producers.kafkaDown(), writer, retained.sink(), security::isKnown);
         var consumer = new DeliveryConsumer(runtime, sessionTopic.checkpoint());
@@ -92,7 +95,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
         store.withdrawStale();
         consumer.follow(new DeliveryConsumer.Targets(
-                dispatcher, subscriptions, statuses, sessions::interestsChanged, shared::capacity));
+                dispatcher, subscriptions, subscribing, statuses, sessions::interestsChanged, shared::capacity));
         retained.start(dispatcher::position);
         host.open(
                 runtime,

@@ -147,6 +147,8 @@ class DeliveryIT {
     private static Publication foreign(int qos, String topic, @Nullable String responseTopic, String property) {
         return new Publication(
                 topic,
+                null,
+                null,
                 "id",
                 "foreign",
                 "",

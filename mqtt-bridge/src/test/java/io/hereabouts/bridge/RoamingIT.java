@@ -213,6 +213,8 @@ class RoamingIT {
     private static byte[] publication(String topic, int number) {
         return Framing.encode(new Publication(
                 topic,
+                null,
+                null,
                 topic + number,
                 "replay",
                 "",

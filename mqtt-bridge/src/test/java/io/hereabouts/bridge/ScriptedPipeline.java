@@ -160,7 +160,14 @@ final class ScriptedPipeline implements AutoCloseable {
                     interest.edge(),
                     key,
                     Framing.encode(new Resolved(
-                            request.getRequestId(), refusal.reasonCode(), refusal.reason(), 0L, 0, List.of(), 1)));
+                            request.getRequestId(),
+                            refusal.reasonCode(),
+                            refusal.reason(),
+                            0L,
+                            0,
+                            List.of(),
+                            1,
+                            null)));
             return;
         }
         List<FilterPosition> positions = new ArrayList<>();
@@ -180,7 +187,8 @@ final class ScriptedPipeline implements AutoCloseable {
             send(
                     interest.edge(),
                     key,
-                    Framing.encode(new Resolved(request.getRequestId(), 0, "", 1L, positions.size(), positions, 1)));
+                    Framing.encode(
+                            new Resolved(request.getRequestId(), 0, "", 1L, positions.size(), positions, 1, null)));
         }
         if (sendApplied) {
             applied.forEach(a -> send(interest.edge(), key, Framing.encode(a)));

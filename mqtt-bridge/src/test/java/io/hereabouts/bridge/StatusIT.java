@@ -55,7 +55,7 @@ class StatusIT {
         pipeline.send(
                 EdgeId.of("e"),
                 N1.value(),
-                Framing.encode(new NeighborhoodStatus(N1.value(), worldVersion, entities, missing, "", "")));
+                Framing.encode(new NeighborhoodStatus(N1.value(), worldVersion, entities, missing, "", "", null)));
     }
 
     private static void awaitStates(MqttTestClient client, String... states) {

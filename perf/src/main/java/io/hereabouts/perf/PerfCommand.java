@@ -2,6 +2,7 @@ package io.hereabouts.perf;
 
 import io.hereabouts.perf.chaos.ChaosCommand;
 import io.hereabouts.perf.e2e.E2eCommand;
+import io.hereabouts.perf.geofences.GeofencesBenchmark;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.papers.PapersCommand;
 import io.hereabouts.perf.route.RouteCommand;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
             RouteCommand.class,
             E2eCommand.class,
             WorldModelCommand.class,
+            GeofencesBenchmark.class,
             ChaosCommand.class,
             PapersCommand.class,
             SmokeCommand.class,

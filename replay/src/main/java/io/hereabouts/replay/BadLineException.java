@@ -29,6 +29,7 @@ final class BadLineException extends Exception {
         TIME_GAP,
         ENTITY,
         TOPIC,
+        LOCATION,
         PAYLOAD;
 
         String tag() {

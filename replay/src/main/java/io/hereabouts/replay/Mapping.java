@@ -6,6 +6,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param entity makes the entity id
  * @param topic makes the topic name
  * @param time makes the event time
+ * @param location null if publications have none
  * @param payload makes the payload
  * @param contentType MQTT content type, null for none
  * @param qos of the publications
@@ -30,6 +32,7 @@ public record Mapping(
         Template entity,
         Template topic,
         EventTimes time,
+        @Nullable LocationColumns location,
         PayloadForm payload,
         @Nullable String contentType,
         int qos,
@@ -65,6 +68,9 @@ public record Mapping(
         columns.addAll(topic.variables());
         columns.addAll(time.columns());
         columns.addAll(payload.columns());
+        if (location != null) {
+            columns.addAll(List.of(location.lon(), location.lat()));
+        }
         columns.removeAll(fileColumns.columns());
         return columns;
     }

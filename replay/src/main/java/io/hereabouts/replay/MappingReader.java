@@ -39,6 +39,7 @@ final class MappingReader {
             "entity",
             "topic",
             "time",
+            "location",
             "payload",
             "contentType",
             "qos",
@@ -81,6 +82,7 @@ final class MappingReader {
             problems.add("topic: '" + topic + "' has a wildcard, expected a topic name");
         }
         EventTimes time = time(root.path("time"));
+        LocationColumns location = root.has("location") ? location(root.path("location")) : null;
         PayloadForm payload = payload(root.path("payload"));
         String contentType = root.has("contentType")
                 ? text(root, "contentType", "")
@@ -90,7 +92,8 @@ final class MappingReader {
         if (entity == null || topic == null || time == null || payload == null) {
             return null;
         }
-        Mapping mapping = new Mapping(format, fileColumns, entity, topic, time, payload, contentType, qos, csv);
+        Mapping mapping =
+                new Mapping(format, fileColumns, entity, topic, time, location, payload, contentType, qos, csv);
         if (!csv.header().isEmpty() && !csv.header().containsAll(mapping.columns())) {
             Set<String> missing = mapping.columns();
             csv.header().forEach(missing::remove);
@@ -166,6 +169,14 @@ final class MappingReader {
             problems.add("time.format: " + e.getMessage());
             return null;
         }
+    }
+
+    private @Nullable LocationColumns location(JsonNode node) {
+        if (!isObject(node, "location")) {
+            return null;
+        }
+        refuseUnknown(node, "location.", Set.of("lon", "lat"));
+        return new LocationColumns(text(node, "lon", null, "location."), text(node, "lat", null, "location."));
     }
 
     private @Nullable PayloadForm payload(JsonNode node) {

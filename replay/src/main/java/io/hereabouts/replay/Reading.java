@@ -1,8 +1,10 @@
 package io.hereabouts.replay;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicName;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A row that became a publication.
@@ -14,9 +16,17 @@ import java.util.Comparator;
  * @param topic where it goes
  * @param publicationId 32 hex digits
  * @param payload text
+ * @param location null if it has none
  */
 record Reading(
-        long eventTime, int file, long line, EntityId entity, TopicName topic, String publicationId, String payload) {
+        long eventTime,
+        int file,
+        long line,
+        EntityId entity,
+        TopicName topic,
+        String publicationId,
+        String payload,
+        @Nullable Location location) {
 
     /** By time; rows of one time in the order of the files, and as they stand in a file. */
     static final Comparator<Reading> BY_TIME = Comparator.comparingLong(Reading::eventTime)

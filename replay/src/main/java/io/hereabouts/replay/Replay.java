@@ -1,6 +1,8 @@
 package io.hereabouts.replay;
 
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.replay.PublicationSink.SinkFailedException;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -141,8 +143,11 @@ public final class Replay {
     }
 
     private Publication publication(Reading r) {
+        Location location = r.location();
         return new Publication(
                 r.topic().value(),
+                location == null ? null : new LonLat(location.lon(), location.lat()),
+                null,
                 r.publicationId(),
                 PUBLISHER,
                 "",

@@ -1,6 +1,7 @@
 package io.hereabouts.replay;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.replay.BadLineException.Kind;
 import java.io.IOException;
@@ -143,12 +144,14 @@ final class RowReader implements Readings {
             return null;
         }
         TopicName topic = topic(row);
+        Location location =
+                mapping.location() == null ? null : mapping.location().of(row);
         String payload = mapping.payload().of(row, time.millis());
         if (time.warning() != null) {
             listener.warning(file, lines.number(), time.warning());
         }
         String id = ids.of(lines.number(), entity, topic, line);
-        return new Reading(time.millis(), index, lines.number(), entity, topic, id, payload);
+        return new Reading(time.millis(), index, lines.number(), entity, topic, id, payload, location);
     }
 
     private EntityId entity(Row row) throws BadLineException {

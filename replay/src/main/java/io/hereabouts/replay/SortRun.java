@@ -1,6 +1,7 @@
 package io.hereabouts.replay;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicName;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -47,6 +48,12 @@ final class SortRun implements Readings {
             out.writeInt(utf8.length);
             out.write(utf8);
         }
+        Location location = r.location();
+        out.writeBoolean(location != null);
+        if (location != null) {
+            out.writeDouble(location.lon());
+            out.writeDouble(location.lat());
+        }
     }
 
     @Override
@@ -59,7 +66,15 @@ final class SortRun implements Readings {
         }
         int file = in.readInt();
         long line = in.readLong();
-        return new Reading(eventTime, file, line, EntityId.of(text()), TopicName.parse(text()), text(), text());
+        return new Reading(
+                eventTime,
+                file,
+                line,
+                EntityId.of(text()),
+                TopicName.parse(text()),
+                text(),
+                text(),
+                in.readBoolean() ? new Location(in.readDouble(), in.readDouble()) : null);
     }
 
     private String text() throws IOException {

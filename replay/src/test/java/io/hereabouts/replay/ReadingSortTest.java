@@ -3,6 +3,7 @@ package io.hereabouts.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,8 @@ class ReadingSortTest {
                     EntityId.of(id),
                     TopicName.parse("s/" + id),
                     "0123456789abcdef0123456789abcdef",
-                    "{\"n\":" + line + "}"));
+                    "{\"n\":" + line + "}",
+                    line % 2 == 0 ? null : new Location(random.nextDouble(180), random.nextDouble(90))));
         }
         List<Reading> expected = readings.stream().sorted(Reading.BY_TIME).toList();
 

@@ -3,6 +3,7 @@ package io.hereabouts.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import java.io.OutputStream;
 import java.nio.charset.Charset;
@@ -44,6 +45,26 @@ class ReplayTest extends InMemoryReplay {
         assertThat(report.firstEvent()).isEqualTo(Instant.parse("2024-02-29T23:00:00Z"));
         assertThat(report.lastEvent()).isEqualTo(Instant.parse("2024-03-01T00:00:00Z"));
         assertThat(sink.flushed).isTrue();
+    }
+
+    @Test
+    void shouldLocateRowsByTheirColumns() throws Exception {
+        Path file = file(
+                "mq;tag;stunde;q;v;ort;x;y",
+                "A;01.03.2024;0;1;1;x;13,4;52,5",
+                "A;01.03.2024;1;1;1;x;;",
+                "A;01.03.2024;2;1;1;x;13,4;",
+                "A;01.03.2024;3;1;1;x;52,5;113,4");
+
+        run(config(file, MAPPING.replaceFirst("\\{", "{\"location\": {\"lon\": \"x\", \"lat\": \"y\"},")));
+
+        assertThat(sink.sent)
+                .extracting(sent -> sent.publication().getLocation())
+                .containsExactly(new LonLat(13.4, 52.5), null);
+        assertThat(bad)
+                .satisfiesExactly(
+                        line -> assertThat(line).contains(":4 ", "y is null, expected degrees"),
+                        line -> assertThat(line).contains(":5 ", "lat 113.4 is outside"));
     }
 
     @Test

@@ -153,8 +153,8 @@ class ChangingWorldIT extends ResolverFixture {
         assertThat(late.getReasonCode()).isEqualTo(0x83);
         assertThat(late.getReasonString()).contains("unknown entity 'zone/55'");
         await().atMost(LONG).untilAsserted(() -> assertThat(edge.statuses.get(ZONE_55.id()))
-                .isEqualTo(
-                        new NeighborhoodStatus(ZONE_55.id().value(), city.version(), 0, List.of("zone/55"), "", "")));
+                .isEqualTo(new NeighborhoodStatus(
+                        ZONE_55.id().value(), city.version(), 0, List.of("zone/55"), "", "", null)));
 
         world.apply(ChangeSet.upsert(List.of(ZONES.get(55))));
 

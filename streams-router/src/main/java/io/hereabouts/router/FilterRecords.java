@@ -48,8 +48,8 @@ final class FilterRecords {
     private static void applySlice(
             FilterIndex index, NeighborhoodId neighborhood, byte @Nullable [] value, Headers headers)
             throws UndecodableException {
-        if (neighborhood.isEverywhere()) {
-            throw new UndecodableException("slice of the neighborhood *, which has none");
+        if (!neighborhood.hasMembers()) {
+            throw new UndecodableException("slice of the neighborhood " + neighborhood + ", which has none");
         }
         if (value == null) {
             index.removeSlice(neighborhood, epoch(headers), version(headers));

@@ -22,9 +22,9 @@ import org.apache.kafka.streams.processor.api.RecordMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each publication once to every edge that it matches, and reads only its topic name for that. A publication that
- * matches nothing, and one in 1,024 of the others, is checked for being in the partition that its entity belongs to.
- * A rerouted publication goes only to another edge of the same group. One stream thread.
+ * Sends each publication once to every edge that it matches, and reads only its topic name and location for that. A
+ * publication that matches nothing, and one in 1,024 of the others, is checked for being in the partition that its
+ * entity belongs to. A rerouted publication goes only to another edge of the same group. One stream thread.
  */
 final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> {
 
@@ -69,16 +69,10 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
             return;
         }
         if (RerouteHeader.isIn(publication.headers())) {
-            reroute(publication, source);
+            reroute(publication, source, PublicationBytes.isFenced(framed, topic));
             return;
         }
-        store.index()
-                .lookup(
-                        Keys.isEntity(entity) ? entity : draw(entity, source),
-                        framed,
-                        (int) (topic >>> 32),
-                        (int) topic,
-                        matches);
+        lookup(entity, framed, topic, source);
         if (!matches.entityKnown() || matches.edges() == 0 || (source.offset() & CHECKED_OFFSETS) == 0) {
             int right = Partitions.partitionOf(entity, generation.partitions());
             if (right != source.partition()) {
@@ -94,20 +88,36 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
         }
     }
 
+    private void lookup(byte[] key, byte[] framed, long topic, RecordMetadata source) {
+        // a reroute of one with a geofence has to find the same order of the group's edges
+        byte[] entity = Keys.isEntity(key) || PublicationBytes.isFenced(framed, topic) ? key : draw(key, source);
+        int from = (int) (topic >>> 32);
+        store.index().lookup(entity, framed, from, (int) topic, matches);
+        if (PublicationBytes.isLocated(framed, topic)) {
+            double lon = PublicationBytes.lon(framed, topic);
+            double lat = PublicationBytes.lat(framed, topic);
+            store.index().lookupRegions(lon, lat, entity, framed, from, (int) topic, matches);
+        }
+    }
+
     /**
      * Sends a publication that an edge could not deliver to a member of a group to another edge of that group, and
      * nowhere else.
      */
-    private void reroute(Record<byte[], byte[]> publication, RecordMetadata source) {
+    private void reroute(Record<byte[], byte[]> publication, RecordMetadata source, boolean fenced) {
         try {
             RerouteHeader header = RerouteHeader.of(publication.headers()).orElseThrow();
-            store.index().lookupForReroute(publication.key(), header.origin(), header.hops(), matches);
+            if (fenced) {
+                store.index().lookupNextEdge(publication.key(), header.origin(), matches);
+            } else {
+                store.index().lookupForReroute(publication.key(), header.origin(), header.hops(), matches);
+            }
         } catch (UndecodableException e) {
             deadLetter(publication, source, DeadLetter.UNDECODABLE, e.getMessage());
             return;
         }
         if (matches.edges() == 0) {
-            metrics.groupGone();
+            metrics.noMember(fenced);
             return;
         }
         metrics.rerouted();

@@ -31,6 +31,7 @@ final class RouterMetrics {
     private final Counter tooLarge;
     private final Counter rerouted;
     private final Counter groupGone;
+    private final Counter outsideGeofence;
     private final Counter retention;
     private final Counter skipped;
     private final Counter died;
@@ -52,6 +53,7 @@ final class RouterMetrics {
         this.tooLarge = dropped(DropReason.DELIVERY_TOO_LARGE);
         this.rerouted = registry.counter("hereabouts.router.rerouted");
         this.groupGone = dropped(DropReason.GROUP_GONE);
+        this.outsideGeofence = dropped(DropReason.OUTSIDE_GEOFENCE);
         this.retention = dropped(DropReason.RETENTION);
         this.skipped = registry.counter("hereabouts.router.load.skipped");
         this.died = registry.counter("hereabouts.router.threads.died");
@@ -137,8 +139,8 @@ final class RouterMetrics {
     }
 
     /** A rerouted publication has no other edge to go to. */
-    void groupGone() {
-        groupGone.increment();
+    void noMember(boolean fenced) {
+        (fenced ? outsideGeofence : groupGone).increment();
     }
 
     /** Publications that Kafka deleted before they were routed. */

@@ -30,15 +30,17 @@ final class DoctorClient implements AutoCloseable {
     private static final int EXPIRY_SECONDS = 60;
 
     private final Mqtt5AsyncClient client;
+    private final UserPropertyNames names;
     private final Set<String> received = ConcurrentHashMap.newKeySet();
     private final Object arrival = new Object();
 
-    private DoctorClient(Mqtt5AsyncClient client) {
+    private DoctorClient(Mqtt5AsyncClient client, UserPropertyNames names) {
+        this.names = names;
         this.client = client;
     }
 
     static DoctorClient connect(MqttOptions mqtt) throws Exception {
-        DoctorClient doctor = new DoctorClient(mqtt.client().buildAsync());
+        DoctorClient doctor = new DoctorClient(mqtt.client().buildAsync(), mqtt.names());
         doctor.client.publishes(MqttGlobalPublishFilter.ALL, doctor::arrived);
         try {
             within(TIMEOUT, "CONNECT", doctor.client.connect());
@@ -62,7 +64,7 @@ final class DoctorClient implements AutoCloseable {
         subscribe(
                 topic,
                 Mqtt5UserProperties.builder()
-                        .add(UserPropertyNames.DEFAULT.neighborhood(), descriptor)
+                        .add(names.neighborhood(), descriptor)
                         .build());
     }
 
@@ -90,7 +92,7 @@ final class DoctorClient implements AutoCloseable {
                         .messageExpiryInterval(EXPIRY_SECONDS)
                         .payload(payload.getBytes(StandardCharsets.UTF_8))
                         .userProperties(Mqtt5UserProperties.builder()
-                                .add(UserPropertyNames.DEFAULT.entity(), entity)
+                                .add(names.entity(), entity)
                                 .build())
                         .build()));
         if (result.getError().isPresent()) {

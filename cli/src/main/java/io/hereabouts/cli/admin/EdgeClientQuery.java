@@ -15,6 +15,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Fetches an edge's report on a client, over HTTP. */
 final class EdgeClientQuery {
@@ -46,15 +48,17 @@ final class EdgeClientQuery {
         return uri;
     }
 
-    static Answer fetch(URI edge, String client) throws InterruptedException {
+    static Answer fetch(URI edge, String client, Map<String, String> probe) throws InterruptedException {
         URI url = edge.resolve(ClientLookup.PATH);
         try {
             HttpResponse<String> answer = HttpClient.newBuilder()
                     .connectTimeout(TIMEOUT)
                     .build()
                     .send(
-                            HttpRequest.newBuilder(URI.create(
-                                            url + "?id=" + URLEncoder.encode(client, StandardCharsets.UTF_8)))
+                            HttpRequest.newBuilder(URI.create(url + "?id=" + encode(client)
+                                            + probe.entrySet().stream()
+                                                    .map(each -> "&" + each.getKey() + "=" + encode(each.getValue()))
+                                                    .collect(Collectors.joining())))
                                     .timeout(TIMEOUT)
                                     .build(),
                             BodyHandlers.ofString());
@@ -70,6 +74,10 @@ final class EdgeClientQuery {
         } catch (IOException e) {
             return noReport(url + " does not answer (" + e.getClass().getSimpleName() + ")");
         }
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
     private static Answer summarize(URI url, JsonNode report) {

@@ -13,11 +13,15 @@ import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.settings.StackSettings;
 import java.net.URI;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +36,7 @@ import picocli.CommandLine.Spec;
         name = "explain",
         mixinStandardHelpOptions = true,
         description = {
-            "Says why a client gets, or does not get, what is published about an entity.",
+            "Says why a client gets, or does not get, a publication.",
             "For each of its subscriptions: what has to be so, from the subscription to the router, as Kafka has it.",
             "Then what its edge says of it: what waits for it, what was dropped last. Changes nothing.",
             "Exit code 0 if it gets it by one of them, 1 if by none."
@@ -45,8 +49,20 @@ public final class ExplainCommand implements Callable<Integer> {
     @Option(names = "--client", paramLabel = "ID", required = true, description = "client id of the subscriber")
     private String client = "";
 
-    @Option(names = "--entity", paramLabel = "ID", required = true, description = "that is published about")
-    private String entity = "";
+    @Option(names = "--entity", paramLabel = "ID", description = "that is published about")
+    private @Nullable String entity;
+
+    @Option(names = "--location", paramLabel = "POINT", description = "of the publication")
+    private @Nullable String location;
+
+    @Option(names = "--geofence", paramLabel = "FENCE", description = "of the publication")
+    private @Nullable String geofence;
+
+    @Option(
+            names = {"-m", "--message"},
+            paramLabel = "TEXT",
+            description = "its payload, for content filters")
+    private String payload = "";
 
     @Option(names = "--topic", paramLabel = "NAME", description = "topic name that is published to; default: any")
     private @Nullable String topic;
@@ -65,7 +81,9 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        EntityId about = InputException.checked("", () -> EntityId.of(entity));
+        String id = entity;
+        EntityId about = id == null ? null : InputException.checked("", () -> EntityId.of(id));
+        Map<String, String> probe = probe();
         String to = topic;
         TopicName name = to == null ? null : InputException.checked("", () -> TopicName.parse(to));
         StackSettings settings = options.load();
@@ -85,9 +103,56 @@ public final class ExplainCommand implements Callable<Integer> {
         } catch (TimeoutException e) {
             throw new FailedException("Kafka at " + wiring.kafka().bootstrapServers() + ": " + e.getMessage());
         }
-        EdgeClientQuery.Answer edge = EdgeClientQuery.fetch(http, client);
-        Explained explained = new Explained(isUnknown(about, settings, wiring), paths, edge.report());
+        EdgeClientQuery.Answer edge = EdgeClientQuery.fetch(http, client, probe);
+        Explained explained = new Explained(
+                about != null && isUnknown(about, settings, wiring),
+                paths.stream().map(path -> withChecks(path, edge.report())).toList(),
+                edge.report());
         return findings.report(explained, lines(explained, edge.text()), explained.isDelivered());
+    }
+
+    private Map<String, String> probe() throws InputException {
+        String at = location;
+        String fence = geofence;
+        Map<String, String> probe = new TreeMap<>(Map.of("payload", payload));
+        if (at != null) {
+            probe.put(
+                    "location",
+                    InputException.checked("--location: ", () -> GeofenceCodec.readLocation(at))
+                            .toString());
+        }
+        if (fence != null) {
+            probe.put(
+                    "geofence",
+                    GeofenceCodec.write(InputException.checked("--geofence: ", () -> GeofenceCodec.readSent(fence))));
+        }
+        if (entity == null && at == null && fence == null) {
+            throw new InputException(
+                    "expected --entity, --location or --geofence: other messages do not pass a router");
+        }
+        Optional.ofNullable(entity).ifPresent(value -> probe.put("entity", value));
+        Optional.ofNullable(topic).ifPresent(value -> probe.put("topic", value));
+        return probe;
+    }
+
+    /** Adds what the client's edge has checked. */
+    private Path withChecks(Path path, JsonNode report) {
+        List<Step> steps = new ArrayList<>(path.steps());
+        if (geofence != null && !steps.contains(Explanation.AT_EDGE)) {
+            steps.add(new Step(false, "only its edge knows where the client is"));
+        }
+        for (JsonNode checked : report.path("checks")) {
+            if (checked.path("subscription").asText().equals(path.subscription())) {
+                List<Step> all = new ArrayList<>(path.steps());
+                all.remove(Explanation.AT_EDGE);
+                checked.path("steps")
+                        .forEach(step -> all.add(new Step(
+                                step.path("holds").asBoolean(),
+                                step.path("text").asText())));
+                return new Path(path.subscription(), all);
+            }
+        }
+        return new Path(path.subscription(), steps);
     }
 
     /** What is printed as JSON. */

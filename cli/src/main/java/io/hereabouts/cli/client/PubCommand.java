@@ -11,7 +11,6 @@ import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.replay.mqtt.MqttFailures;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -35,6 +34,9 @@ public final class PubCommand implements Callable<Integer> {
 
     @Mixin
     private MqttOptions mqtt;
+
+    @Mixin
+    private PlaceOptions place;
 
     @Option(
             names = {"-t", "--topic"},
@@ -154,7 +156,15 @@ public final class PubCommand implements Callable<Integer> {
         try {
             Mqtt5UserPropertiesBuilder properties = Mqtt5UserProperties.builder();
             if (entity != null) {
-                properties = properties.add(UserPropertyNames.DEFAULT.entity(), entity);
+                properties = properties.add(mqtt.names().entity(), entity);
+            }
+            if (place.location().isPresent()) {
+                properties =
+                        properties.add(mqtt.names().location(), place.location().get());
+            }
+            if (place.geofence().isPresent()) {
+                properties =
+                        properties.add(mqtt.names().geofence(), place.geofence().get());
             }
             for (String property : userProperties) {
                 int equals = property.indexOf('=');

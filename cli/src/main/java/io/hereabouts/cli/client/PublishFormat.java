@@ -21,12 +21,12 @@ final class PublishFormat {
 
     private PublishFormat() {}
 
-    static String text(Mqtt5Publish publish, boolean verbose) {
+    static String text(Mqtt5Publish publish, boolean verbose, UserPropertyNames names) {
         String payload = new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
         if (!verbose) {
             return payload;
         }
-        String entity = property(publish.getUserProperties(), UserPropertyNames.DEFAULT.entity())
+        String entity = property(publish.getUserProperties(), names.entity())
                 .map(id -> " [" + id + "]")
                 .orElse("");
         return publish.getTopic() + entity + " " + payload;
@@ -41,8 +41,7 @@ final class PublishFormat {
     }
 
     /** One line of JSON; a payload that is not UTF-8 goes to {@code payloadBase64}. */
-    static String json(Mqtt5Publish publish) {
-        UserPropertyNames names = UserPropertyNames.DEFAULT;
+    static String json(Mqtt5Publish publish, UserPropertyNames names) {
         ObjectNode node = JSON.createObjectNode();
         node.put("topic", publish.getTopic().toString());
         node.put("qos", publish.getQos().getCode());
@@ -54,6 +53,8 @@ final class PublishFormat {
             String value = property.getValue().toString();
             if (name.equals(names.neighborhoodId())) {
                 ids.add(value);
+            } else if (name.equals(names.geofenceId())) {
+                node.withArrayProperty("geofenceIds").add(value);
             } else if (name.equals(names.entity())) {
                 node.put("entity", value);
             } else if (name.equals(names.publicationId())) {

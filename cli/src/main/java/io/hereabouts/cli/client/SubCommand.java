@@ -6,6 +6,7 @@ import com.hivemq.client.mqtt.lifecycle.MqttDisconnectSource;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserPropertiesBuilder;
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
@@ -45,11 +46,14 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "sub",
         mixinStandardHelpOptions = false,
-        description = "Subscribes to topic filters, within a neighborhood if one is given, and prints what comes.")
+        description = "Subscribes to topic filters, within a neighborhood or geofence if given, and prints what comes.")
 public final class SubCommand implements Callable<Integer> {
 
     @Mixin
     private MqttOptions mqtt;
+
+    @Mixin
+    private PlaceOptions place;
 
     @Option(
             names = {"-t", "--topic"},
@@ -66,6 +70,12 @@ public final class SubCommand implements Callable<Integer> {
 
     @Option(names = "--neighborhood-id", paramLabel = "ID", description = "name of the neighborhood for this client")
     private @Nullable String neighborhoodId;
+
+    @Option(names = "--geofence-id", paramLabel = "ID", description = "in place of --neighborhood-id")
+    private @Nullable String geofenceId;
+
+    @Option(names = "--content-filter", paramLabel = "CEL", description = "such as 'payload.speed > 50'")
+    private @Nullable String contentFilter;
 
     @Option(names = "-C", paramLabel = "COUNT", description = "stop after this many publications")
     private int count;
@@ -94,11 +104,14 @@ public final class SubCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     private final CompletableFuture<Integer> end = new CompletableFuture<>();
+    private UserPropertyNames names = UserPropertyNames.DEFAULT;
     private final AtomicInteger received = new AtomicInteger();
     private final CompletableFuture<Void> subscribed = new CompletableFuture<>();
 
     @Override
     public Integer call() throws Exception {
+        names = mqtt.names();
+        Mqtt5Connect connect = connect();
         Mqtt5Subscribe subscribe = subscribe();
         Duration limit = limit();
         CompletableFuture<Mqtt5AsyncClient> self = new CompletableFuture<>();
@@ -118,7 +131,7 @@ public final class SubCommand implements Callable<Integer> {
                 .buildAsync();
         self.complete(client);
         try {
-            connect(client, limit);
+            connect(client, connect, limit);
             return await(limit);
         } finally {
             client.disconnect()
@@ -129,9 +142,20 @@ public final class SubCommand implements Callable<Integer> {
         }
     }
 
-    private void connect(Mqtt5AsyncClient client, Duration limit) throws Exception {
+    private Mqtt5Connect connect() throws InputException {
+        Mqtt5UserPropertiesBuilder properties = Mqtt5UserProperties.builder();
+        if (place.location().isPresent()) {
+            properties = properties.add(names.location(), place.location().get());
+        }
+        return Mqtt5Connect.builder()
+                .keepAlive(mqtt.keepAlive())
+                .userProperties(properties.build())
+                .build();
+    }
+
+    private void connect(Mqtt5AsyncClient client, Mqtt5Connect connect, Duration limit) throws Exception {
         try {
-            client.connectWith().keepAlive(mqtt.keepAlive()).send().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            client.connect(connect).get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new FailedException("cannot connect to " + mqtt.address() + ": "
                     + (e instanceof TimeoutException ? "no answer in time" : MqttFailures.of(e)));
@@ -166,7 +190,7 @@ public final class SubCommand implements Callable<Integer> {
 
     private void report(Mqtt5AsyncClient client, Mqtt5SubAck suback) {
         PrintWriter err = spec.commandLine().getErr();
-        String entities = PublishFormat.property(suback.getUserProperties(), UserPropertyNames.ENTITIES)
+        String entities = PublishFormat.property(suback.getUserProperties(), names.entities())
                 .map(number -> ": " + Plural.entities(Long.parseLong(number)))
                 .orElse("");
         err.println("subscribed as " + client.getConfig().getClientIdentifier().orElseThrow() + entities);
@@ -181,7 +205,7 @@ public final class SubCommand implements Callable<Integer> {
             if (count > 0 && received.get() >= count) {
                 return;
             }
-            out.println(json ? PublishFormat.json(publish) : PublishFormat.text(publish, verbose));
+            out.println(json ? PublishFormat.json(publish, names) : PublishFormat.text(publish, verbose, names));
             out.flush();
             if (received.incrementAndGet() == count) {
                 end.complete(0);
@@ -225,7 +249,7 @@ public final class SubCommand implements Callable<Integer> {
                 String text = neighborhood.toString().equals("-")
                         ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
                         : Files.readString(neighborhood);
-                properties = properties.add(UserPropertyNames.DEFAULT.neighborhood(), DescriptorParser.onOneLine(text));
+                properties = properties.add(names.neighborhood(), DescriptorParser.onOneLine(text));
             } catch (IOException e) {
                 throw InputException.unreadable("--neighborhood " + neighborhood, e);
             } catch (IllegalArgumentException e) {
@@ -233,7 +257,16 @@ public final class SubCommand implements Callable<Integer> {
             }
         }
         if (neighborhoodId != null) {
-            properties = properties.add(UserPropertyNames.DEFAULT.neighborhoodId(), neighborhoodId);
+            properties = properties.add(names.neighborhoodId(), neighborhoodId);
+        }
+        if (geofenceId != null) {
+            properties = properties.add(names.geofenceId(), geofenceId);
+        }
+        if (place.geofence().isPresent()) {
+            properties = properties.add(names.geofence(), place.geofence().get());
+        }
+        if (contentFilter != null) {
+            properties = properties.add(names.contentFilter(), DescriptorParser.onOneLine(contentFilter));
         }
         return properties.build();
     }

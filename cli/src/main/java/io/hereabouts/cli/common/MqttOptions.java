@@ -3,6 +3,7 @@ package io.hereabouts.cli.common;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -56,6 +57,13 @@ public final class MqttOptions {
             defaultValue = "0",
             description = "quality of service; default ${DEFAULT-VALUE}")
     private int qos;
+
+    @Mixin
+    private PropertyPrefixOption prefix;
+
+    public UserPropertyNames names() throws InputException {
+        return prefix.names();
+    }
 
     public MqttQos qos() throws InputException {
         MqttQos found = MqttQos.fromCode(qos);

@@ -6,6 +6,7 @@ import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.MqttSecurityOptions;
+import io.hereabouts.cli.common.PropertyPrefixOption;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.ShutdownHook;
 import io.hereabouts.replay.InvalidFileException;
@@ -83,6 +84,9 @@ public final class ReplayCommand implements Callable<Integer> {
     @Mixin
     private MqttSecurityOptions access;
 
+    @Mixin
+    private PropertyPrefixOption prefix;
+
     @Option(names = "--json", description = "print the closing report as JSON")
     private boolean json;
 
@@ -143,7 +147,8 @@ public final class ReplayCommand implements Callable<Integer> {
                     "--mqtt publishes at QoS 1, but qos of --mapping " + mapping + " is " + read.qos());
         }
         try {
-            return MqttPublicationSink.open(MqttAddress.parse(mqtt), access.applyTo(Mqtt5Client.builder()));
+            return MqttPublicationSink.open(
+                    MqttAddress.parse(mqtt), access.applyTo(Mqtt5Client.builder()), prefix.names());
         } catch (IllegalArgumentException e) {
             throw new InputException("--mqtt: " + e.getMessage());
         }

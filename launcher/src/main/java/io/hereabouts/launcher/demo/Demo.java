@@ -7,6 +7,8 @@ import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
@@ -35,6 +37,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.locationtech.jts.geom.Point;
 
 /**
  * Subscribes three neighborhoods of a made-up city and a plain topic filter, lets its detectors publish, prints what
@@ -45,6 +48,8 @@ public final class Demo {
     private static final String PUBLISHER = "detectors";
     static final String TOPIC = "traffic/readings";
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final double GEOFENCE_METRES = 1_000;
 
     private final SeededCity city;
     private final String host;
@@ -84,6 +89,8 @@ public final class Demo {
         subscribers.add(neighborhood("one-stage", city.oneStageDescriptor()));
         subscribers.add(neighborhood("two-stage", city.twoStageDescriptor()));
         subscribers.add(neighborhood("boolean", city.booleanDescriptor()));
+        subscribers.add(new DemoSubscriber(
+                Subscribed.fenced("geofence", "traffic/#", "geofence", aroundTheCenter(), 1), null, host, port));
         subscribers.add(new DemoSubscriber(Subscribed.plain("plain", "traffic/#", 1), null, host, port));
         List<Subscribed> subscriptions =
                 subscribers.stream().map(DemoSubscriber::subscription).toList();
@@ -101,6 +108,20 @@ public final class Demo {
         awaitDeliveries();
         subscribers.forEach(DemoSubscriber::stop);
         return report(guarantees);
+    }
+
+    private Circle aroundTheCenter() {
+        return new Circle(
+                location(city.entities().stream()
+                        .filter(entity -> entity.id().value().equals(city.centralZone()))
+                        .findFirst()
+                        .orElseThrow()),
+                GEOFENCE_METRES);
+    }
+
+    private static Location location(PhysicalEntity entity) {
+        Point center = entity.geometry().getCentroid();
+        return new Location(center.getX(), center.getY());
     }
 
     private DemoSubscriber neighborhood(String name, String descriptor) {
@@ -133,7 +154,7 @@ public final class Demo {
             if (end.await(Math.max(0, wait), TimeUnit.NANOSECONDS)) {
                 break;
             }
-            String entity = detectors.get(random.nextInt(detectors.size())).id().value();
+            PhysicalEntity entity = detectors.get(random.nextInt(detectors.size()));
             Reading reading = new Reading(String.valueOf(n), random.nextInt(40), 20 + random.nextInt(80));
             acks.removeIf(CompletableFuture::isDone);
             acks.add(send(client, reading, entity, oracle, guarantees));
@@ -145,8 +166,9 @@ public final class Demo {
     }
 
     private CompletableFuture<?> send(
-            Mqtt5AsyncClient client, Reading reading, String entity, Oracle oracle, Guarantees guarantees) {
-        Published publication = new Published(reading.id(), PUBLISHER, TOPIC, entity, 1);
+            Mqtt5AsyncClient client, Reading reading, PhysicalEntity detector, Oracle oracle, Guarantees guarantees) {
+        String entity = detector.id().value();
+        Published publication = new Published(reading.id(), PUBLISHER, TOPIC, entity, 1, location(detector), null);
         for (Expected copy : oracle.expect(publication)) {
             expected.merge(copy.client(), 1L, Long::sum);
         }
@@ -158,6 +180,9 @@ public final class Demo {
                         .payload(reading.payload())
                         .userProperties(Mqtt5UserProperties.builder()
                                 .add(UserPropertyNames.DEFAULT.entity(), entity)
+                                .add(
+                                        UserPropertyNames.DEFAULT.location(),
+                                        location(detector).toString())
                                 .build())
                         .build())
                 .thenAccept(result -> guarantees.acknowledged(reading.id()));

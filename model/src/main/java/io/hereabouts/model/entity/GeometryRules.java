@@ -1,9 +1,13 @@
 package io.hereabouts.model.entity;
 
+import java.util.Arrays;
 import java.util.Optional;
 import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.CoordinateFilter;
+import org.locationtech.jts.geom.CoordinateXY;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryCollection;
+import org.locationtech.jts.geom.TopologyException;
 import org.locationtech.jts.operation.valid.IsValidOp;
 import org.locationtech.jts.operation.valid.TopologyValidationError;
 
@@ -13,7 +17,55 @@ import org.locationtech.jts.operation.valid.TopologyValidationError;
  */
 public final class GeometryRules {
 
+    /** Degrees that are taken for 0: about a tenth of a nanometre. */
+    private static final double EPSILON = 1e-15;
+
     private GeometryRules() {}
+
+    /**
+     * A geometry that a client has sent, without Z and M, cut at the antimeridian as an import does, and normalized, so
+     * that equal ones have equal text.
+     *
+     * @param sent is changed
+     * @throws IllegalArgumentException with its {@link #problem}
+     */
+    public static Geometry canonical(Geometry sent) {
+        sent.apply((CoordinateFilter) c -> c.setCoordinate(new CoordinateXY(snapToZero(c.x), snapToZero(c.y))));
+        sent.geometryChanged();
+        try {
+            Geometry geometry = cut(Antimeridian.snapped(sent));
+            refuse(problem(geometry));
+            return geometry.norm();
+        } catch (TopologyException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** A collection part by part. */
+    private static Geometry cut(Geometry geometry) {
+        if (geometry.getClass() == GeometryCollection.class) {
+            Geometry[] parts = new Geometry[geometry.getNumGeometries()];
+            Arrays.setAll(parts, i -> cut(geometry.getGeometryN(i)));
+            return geometry.getFactory().createGeometryCollection(parts);
+        }
+        if (!Antimeridian.isUncut(geometry)) {
+            return geometry;
+        }
+        Geometry unrolled = Antimeridian.unrolled(geometry);
+        refuse(invalidity(unrolled));
+        return Antimeridian.cut(unrolled);
+    }
+
+    private static void refuse(Optional<String> problem) {
+        if (problem.isPresent()) {
+            throw new IllegalArgumentException(problem.get());
+        }
+    }
+
+    /** -0 is the same place with another text, and what is next to nothing has a very long text. */
+    private static double snapToZero(double degrees) {
+        return Math.abs(degrees) < EPSILON ? 0 : degrees;
+    }
 
     /** What is wrong with the geometry, in words that name the place, or empty. */
     public static Optional<String> problem(Geometry geometry) {

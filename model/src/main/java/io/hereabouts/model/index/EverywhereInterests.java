@@ -1,24 +1,16 @@
 package io.hereabouts.model.index;
 
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.model.topic.TopicTree;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The interests of plain subscriptions, for which every publication is a candidate. They are kept as a tree of topic
- * filter levels, so that a topic name meets only the filters that match it, however many there are. Not thread-safe.
- */
+/** The interests of plain subscriptions, for which every publication is a candidate. Not thread-safe. */
 final class EverywhereInterests {
 
-    /** Estimated heap of one level of a topic filter without its text; the next constant is that of one interest. */
-    private static final int LEVEL_BYTES = 185;
-
+    /** Estimated heap of one interest. */
     private static final int INTEREST_BYTES = 48;
 
-    private final Node root = new Node();
-    private long levelBytes;
+    private final TopicTree<Node> tree = new TopicTree<>();
     private long changes;
     private int size;
     private int groups;
@@ -53,10 +45,7 @@ final class EverywhereInterests {
 
     /** Adds or renews an interest. */
     void apply(TopicFilter filter, int edge, long epoch, long version) {
-        Node node = root;
-        for (String level : filter.value().split("/", -1)) {
-            node = node.children.computeIfAbsent(level, this::newLevel);
-        }
+        Node node = tree.computeIfAbsent(filter, Node::new);
         int at = node.find(edge);
         if (at < 0) {
             node.add(edge, epoch, version);
@@ -68,19 +57,14 @@ final class EverywhereInterests {
         }
     }
 
-    private Node newLevel(String level) {
-        levelBytes += LEVEL_BYTES + level.length();
-        return new Node();
-    }
-
     boolean contains(TopicFilter filter, int edge) {
-        Node node = find(filter);
+        Node node = tree.get(filter);
         return node != null && node.find(edge) >= 0;
     }
 
     /** Removes an interest unless it was written after this version. */
     void remove(TopicFilter filter, int edge, long epoch, long version) {
-        Node node = find(filter);
+        Node node = tree.get(filter);
         int at = node == null ? -1 : node.find(edge);
         if (node == null || at < 0 || EpochVersions.isAfter(node.epochs[at], node.versions[at], epoch, version)) {
             return;
@@ -88,73 +72,27 @@ final class EverywhereInterests {
         node.remove(at);
         size--;
         changes++;
-        prune(filter.value().split("/", -1));
+        if (node.count == 0) {
+            tree.remove(filter);
+        }
     }
 
     /** The distinct edges that have an interest whose topic filter matches, and the groups whose topic filter does. */
     int[] edges(String topicName) {
         Edges found = new Edges();
-        String[] levels = topicName.split("/", -1);
-        collect(root, levels, 0, topicName.charAt(0) == '$', found);
+        tree.forEachMatching(topicName, found::addAll);
         return Arrays.copyOf(found.edges, found.size);
     }
 
-    private static void collect(Node node, String[] levels, int depth, boolean reserved, Edges found) {
-        boolean wildcards = depth > 0 || !reserved;
-        if (wildcards) {
-            found.addAll(node.children.get("#"));
-        }
-        if (depth == levels.length) {
-            found.addAll(node);
-            return;
-        }
-        Node exact = node.children.get(levels[depth]);
-        if (exact != null) {
-            collect(exact, levels, depth + 1, reserved, found);
-        }
-        Node any = wildcards ? node.children.get("+") : null;
-        if (any != null) {
-            collect(any, levels, depth + 1, reserved, found);
-        }
-    }
-
-    private @Nullable Node find(TopicFilter filter) {
-        Node node = root;
-        for (String level : filter.value().split("/", -1)) {
-            node = node.children.get(level);
-            if (node == null) {
-                return null;
-            }
-        }
-        return node;
-    }
-
-    /** Removes the nodes of these levels that hold nothing any more, from the last one up. */
-    private void prune(String[] levels) {
-        Node[] path = new Node[levels.length + 1];
-        path[0] = root;
-        for (int i = 0; i < levels.length; i++) {
-            Node child = path[i].children.get(levels[i]);
-            if (child == null) {
-                return;
-            }
-            path[i + 1] = child;
-        }
-        for (int i = levels.length; i > 0 && path[i].count == 0 && path[i].children.isEmpty(); i--) {
-            path[i - 1].children.remove(levels[i - 1]);
-            levelBytes -= LEVEL_BYTES + levels[i - 1].length();
-        }
-    }
-
     long heapBytes() {
-        return levelBytes + (long) INTEREST_BYTES * size;
+        return tree.heapBytes() + (long) INTEREST_BYTES * size;
     }
 
+    /** The interests with one topic filter. */
     private static final class Node {
         private static final int[] NO_INTS = {};
         private static final long[] NO_LONGS = {};
 
-        private final Map<String, Node> children = new HashMap<>(2);
         private int count;
         private int[] edges = NO_INTS;
         private long[] epochs = NO_LONGS;
@@ -194,10 +132,7 @@ final class EverywhereInterests {
         private int[] edges = new int[4];
         private int size;
 
-        void addAll(@Nullable Node node) {
-            if (node == null) {
-                return;
-            }
+        void addAll(Node node) {
             for (int i = 0; i < node.count; i++) {
                 add(node.edges[i]);
             }

@@ -1,5 +1,6 @@
 package io.hereabouts.model.index;
 
+import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
@@ -43,6 +44,9 @@ public final class FilterIndex {
     private final Map<EdgeId, Integer> edgeCodes = new HashMap<>();
     private EdgeId[] edges = new EdgeId[8];
 
+    private final long[] regionHandles = new long[Region.MAX_PER_LOCATION];
+    private int regions;
+
     private boolean loading;
     private long pairs;
 
@@ -82,12 +86,12 @@ public final class FilterIndex {
      * Replaces the neighborhood's slice as a whole, unless this write is older than what is known.
      *
      * @param ids the entities' UTF-8 bytes, duplicates allowed
-     * @throws IllegalArgumentException if the neighborhood is {@code *} or an id is not 1 to 256 bytes; nothing is
+     * @throws IllegalArgumentException if the neighborhood has no members or an id is not 1 to 256 bytes; nothing is
      *     changed
      */
     public void applySlice(NeighborhoodId id, long epoch, long version, List<byte[]> ids) {
-        if (id.isEverywhere()) {
-            throw new IllegalArgumentException("the neighborhood * has no slices");
+        if (!id.hasMembers()) {
+            throw new IllegalArgumentException("the neighborhood " + id + " has no slices");
         }
         for (byte[] entity : ids) {
             EntityTable.check(entity);
@@ -249,6 +253,33 @@ public final class FilterIndex {
     }
 
     /**
+     * Adds to the answer of the {@link #lookup} just made those who are interested in a region that has the location.
+     */
+    public void lookupRegions(double lon, double lat, byte[] entity, byte[] topic, int from, int length, Matches out) {
+        int count = regions == 0 ? 0 : Region.handlesAt(lon, lat, regionHandles);
+        TopicCache.Entry known = count == 0 ? null : name.next(topic, from, length);
+        for (int i = 0; i < count; i++) {
+            int region = neighborhoods.findRegion(regionHandles[i]);
+            if (region != NeighborhoodTable.UNKNOWN && addInterested(region, known, out)) {
+                shares.addChosen(region, Rendezvous.hash(entity), name, known, out);
+            }
+        }
+    }
+
+    /**
+     * Finds the next edge of a group for a publication with a geofence, in the order in which {@link #lookup} prefers
+     * them: so each gets it once at most.
+     *
+     * @param entity as for that lookup
+     * @param origin the interest of the edge that has no member inside the geofence
+     * @param out filled with the answer: one edge, or none after the last
+     */
+    public void lookupNextEdge(byte[] entity, Interest origin, Matches out) {
+        out.begin(edges, edgeCodes.size());
+        shares.addNext(origin.group(), Rendezvous.hash(entity), origin.edge(), out);
+    }
+
+    /**
      * Finds another edge for a publication that one edge could not deliver to its group.
      *
      * @param entity the entity's UTF-8 bytes
@@ -358,6 +389,7 @@ public final class FilterIndex {
     }
 
     private int create(NeighborhoodId id) {
+        regions += id.isRegion() ? 1 : 0;
         int neighborhood = neighborhoods.create(id);
         slices.create(neighborhood);
         interests.create(neighborhood);
@@ -366,6 +398,7 @@ public final class FilterIndex {
 
     private void forgetIfUnused(int neighborhood) {
         if (!slices.has(neighborhood) && routes.interest(neighborhood) == Routes.NOBODY) {
+            regions -= neighborhoods.isRegion(neighborhood) ? 1 : 0;
             neighborhoods.remove(neighborhood);
         }
     }

@@ -35,6 +35,15 @@ final class NeighborhoodTable {
         return slots[slotOf(id.handle(), id.tail())] - 1;
     }
 
+    /** The code of the region with this handle, or {@link #UNKNOWN}. */
+    int findRegion(long handle) {
+        return slots[slotOf(handle, 0)] - 1;
+    }
+
+    boolean isRegion(int code) {
+        return tails[code] == 0;
+    }
+
     /** Adds a neighborhood that is unknown and returns its code. */
     int create(NeighborhoodId id) {
         if (2 * (size + 1) > slots.length) {

@@ -172,6 +172,23 @@ final class SharedInterests {
         }
     }
 
+    /** Adds the edge that the key would choose without {@code origin} and all that it prefers to that, if any. */
+    void addNext(Group shared, long key, EdgeId origin, Matches out) {
+        Edges group = groups.get(shared);
+        if (group == null) {
+            return;
+        }
+        long tried = Rendezvous.weight(key, Rendezvous.hash(origin.value()));
+        Member chosen = choose(
+                group.members.stream()
+                        .filter(member -> Rendezvous.weight(key, member.hash) < tried)
+                        .toList(),
+                key);
+        if (chosen != null) {
+            out.add(chosen.edge, group.handle);
+        }
+    }
+
     private boolean anyAlive(List<Member> members) {
         return members.stream().anyMatch(member -> isAlive.test(member.id));
     }

@@ -8,13 +8,15 @@ import java.util.HexFormat;
 
 /**
  * The identity of a neighborhood: the first 16 bytes of the SHA-256 of its canonical descriptor as 32 lower-case hex
- * digits, or {@code *} for the pseudo-neighborhood of plain subscriptions, which every entity is in. Immutable.
+ * digits, or {@code *} for the pseudo-neighborhood of plain subscriptions, which every entity is in. The id of a
+ * region of locations ends in 16 zeros. Immutable.
  *
  * @param value 32 hex digits or {@code *}
  */
 public record NeighborhoodId(String value) implements Comparable<NeighborhoodId> {
 
     private static final int DIGITS = 32;
+    private static final String REGION_TAIL = "0".repeat(DIGITS / 2);
     /** The bit that digits and lower-case letters have in ASCII. */
     private static final int LOWER_CASE = 0x20;
 
@@ -55,6 +57,21 @@ public record NeighborhoodId(String value) implements Comparable<NeighborhoodId>
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
         }
+    }
+
+    /** The id of the region with this handle. */
+    public static NeighborhoodId ofRegion(long handle) {
+        return new NeighborhoodId(HexFormat.of().toHexDigits(handle) + REGION_TAIL);
+    }
+
+    /** Whether publications are in it by their location. */
+    public boolean isRegion() {
+        return value.endsWith(REGION_TAIL);
+    }
+
+    /** Whether it is resolved from a descriptor, and has slices: neither {@link #EVERYWHERE} nor a region is. */
+    public boolean hasMembers() {
+        return !isEverywhere() && !isRegion();
     }
 
     /** True for {@link #EVERYWHERE}. */

@@ -1,10 +1,11 @@
 package io.hereabouts.model.text;
 
+import java.math.BigDecimal;
 import java.util.regex.Pattern;
 
 /**
- * Reads decimal numbers from untrusted text. {@link Double#parseDouble} alone would also take what only Java calls a
- * number: {@code 13d}, {@code 0x1p3}, {@code NaN}. No state.
+ * Reads decimal numbers from untrusted text, and writes them. {@link Double#parseDouble} alone would also take what
+ * only Java calls a number: {@code 13d}, {@code 0x1p3}, {@code NaN}. No state.
  */
 public final class Decimals {
 
@@ -27,5 +28,10 @@ public final class Decimals {
             throw new NumberFormatException("'" + text + "' is not a number");
         }
         return Double.parseDouble(text);
+    }
+
+    /** The shortest digits that stand for a finite number, without an exponent. */
+    public static String format(double number) {
+        return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
     }
 }

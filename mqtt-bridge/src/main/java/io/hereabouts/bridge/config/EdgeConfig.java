@@ -4,6 +4,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
@@ -57,7 +58,8 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             Optional<Path> sessions,
             int maxPacket,
             DescriptorLimits descriptors,
-            Optional<SecuritySettings> security) {}
+            Optional<SecuritySettings> security,
+            UserPropertyNames names) {}
 
     /**
      * Timeouts and intervals, each at least 1 ms.
@@ -98,9 +100,15 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
      * @param qos0Bytes of QoS 0 publications that may be in flight to Kafka
      * @param retainedBytes memory for retained publications
      * @param strictEntities whether a publication about an entity that the world does not have is refused
+     * @param locationMaxAge for how long after its receipt the location of a client counts; empty: for ever
      */
     public record Publish(
-            int maxPayload, long qos0Bytes, long retainedBytes, boolean strictEntities, BridgedTopics bridged) {}
+            int maxPayload,
+            long qos0Bytes,
+            long retainedBytes,
+            boolean strictEntities,
+            BridgedTopics bridged,
+            Optional<Duration> locationMaxAge) {}
 
     /** @throws IllegalArgumentException with everything that is wrong, named by its setting where it has one */
     public EdgeConfig {
@@ -131,6 +139,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         between(problems, "edge.max-payload", publish.maxPayload(), 1, MAX_PAYLOAD);
         atLeast(problems, "qos0Bytes", publish.qos0Bytes(), 1);
         atLeast(problems, "edge.retained-bytes", publish.retainedBytes(), 0);
+        publish.locationMaxAge().ifPresent(age -> positive(problems, "edge.location-max-age", age));
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("; ", problems));
         }
@@ -142,6 +151,10 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
 
     public TopicCatalogue topics() {
         return cluster.topics();
+    }
+
+    public UserPropertyNames names() {
+        return mqtt.names();
     }
 
     /** Whether what the broker keeps of messages without entity outlives the process of the edge. */
@@ -183,6 +196,8 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
                 .maxPayload(settings.edge().maxPayload())
                 .retainedBytes(settings.edge().retainedBytes())
                 .strictEntities(settings.edge().strictEntities())
+                .propertyPrefix(settings.mqtt().propertyPrefix().orElse(""))
+                .locationMaxAge(settings.edge().locationMaxAge())
                 .build();
     }
 
@@ -268,6 +283,8 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         private long qos0Bytes = 16L << 20;
         private long retainedBytes = 64L << 20;
         private boolean strictEntities;
+        private UserPropertyNames names = UserPropertyNames.DEFAULT;
+        private Optional<Duration> locationMaxAge = Optional.empty();
         private BridgedTopics bridged = BridgedTopics.NONE;
 
         private Builder(EdgeId edge, Cluster cluster) {
@@ -385,6 +402,16 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return this;
         }
 
+        public Builder propertyPrefix(String value) {
+            names = new UserPropertyNames(value);
+            return this;
+        }
+
+        public Builder locationMaxAge(Optional<Duration> value) {
+            locationMaxAge = value;
+            return this;
+        }
+
         public Builder bridge(BridgedTopics value) {
             bridged = value;
             return this;
@@ -395,10 +422,10 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return new EdgeConfig(
                     edge,
                     cluster,
-                    new Mqtt(listeners, sessions, maxPacket, descriptors, security),
+                    new Mqtt(listeners, sessions, maxPacket, descriptors, security, names),
                     new Timing(publishTimeout, subscribeTimeout, retry, heartbeat, reconcile, adoptAfter),
                     new Queues(window, queueMessages, queueBytes, bufferBytes, discardOldest, disconnectSlow),
-                    new Publish(maxPayload, qos0Bytes, retainedBytes, strictEntities, bridged));
+                    new Publish(maxPayload, qos0Bytes, retainedBytes, strictEntities, bridged, locationMaxAge));
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,9 @@ final class CatchUp {
     private final LongSupplier consumed;
     private final Map<EdgeId, Scan> scans = new LinkedHashMap<>();
 
+    /** Those that may have to wait for the areas of their {@code ENTITY} geofences. */
+    private final Map<Outbox, Reader> unready = new LinkedHashMap<>();
+
     /**
      * What the consumer has dispatched during a read of the edge's own log: without it, a scan might never reach a
      * consumer that moves on. Null without such a read, or if it is too much.
@@ -86,7 +90,7 @@ final class CatchUp {
     /** To be called after the session's subscriptions are restored; {@link #advance} has to follow. */
     void add(Outbox outbox) {
         sessions.catchingUp(outbox.client, true);
-        follow(new Reader(outbox, consumed.getAsLong()));
+        unready.put(outbox, new Reader(outbox, consumed.getAsLong()));
     }
 
     private void follow(Reader reader) {
@@ -97,16 +101,17 @@ final class CatchUp {
 
     void remove(Outbox outbox) {
         Scan scan = scans.get(outbox.progress.edge);
-        if (scan != null && scan.readers.remove(outbox) != null) {
+        if (unready.remove(outbox) != null || (scan != null && scan.readers.remove(outbox) != null)) {
             sessions.catchingUp(outbox.client, false);
         }
     }
 
     /** The lowest offset of this edge's log at which a session will go on after its cut. */
     long lowestNeeded() {
-        return scans.entrySet().stream()
-                .filter(scan -> !scan.getKey().equals(edge))
-                .flatMap(scan -> scan.getValue().readers.values().stream())
+        return Stream.concat(
+                        unready.values().stream(),
+                        scans.values().stream().flatMap(scan -> scan.readers.values().stream()))
+                .filter(reader -> !reader.outbox.progress.edge.equals(edge))
                 .mapToLong(reader -> reader.resumeAt)
                 .min()
                 .orElse(Long.MAX_VALUE);
@@ -121,6 +126,12 @@ final class CatchUp {
 
     /** Takes each session as far as it can go now. To be called periodically, and when interests have become active. */
     void advance() {
+        for (Reader reader : List.copyOf(unready.values())) {
+            if (subscriptions.table().ofClient(reader.outbox.client).stream().allMatch(subscriptions::isAreaKnown)) {
+                unready.remove(reader.outbox);
+                follow(reader);
+            }
+        }
         for (EdgeId other : List.copyOf(scans.keySet())) {
             if (!other.equals(edge)) {
                 advance(other);
@@ -238,13 +249,10 @@ final class CatchUp {
     private void offer(Routed routed, Set<Outbox> readers) {
         long now = outboxes.clock.millis();
         List<Long> handles = routed.delivery().getHandles();
-        for (Recipient recipient : FanOut.expand(subscriptions.table(), handles, routed.message(), client -> true)) {
+        for (Recipient recipient :
+                outboxes.fanOut.expand(handles, routed.message(), client -> readers.contains(outboxes.of(client)))) {
             Outbox outbox = outboxes.of(recipient.client());
-            if (recipient.qos() > 0
-                    && recipient.group() == null
-                    && outbox != null
-                    && readers.contains(outbox)
-                    && outbox.progress.accept(routed)) {
+            if (recipient.qos() > 0 && recipient.group() == null && outbox != null && outbox.progress.accept(routed)) {
                 outboxes.offer(outbox, recipient, routed.ref(), routed.message(), now);
             }
         }

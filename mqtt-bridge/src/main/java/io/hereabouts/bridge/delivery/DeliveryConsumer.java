@@ -2,19 +2,24 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Applied;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.FilterPosition;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.ConsumerLag;
 import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,6 +35,7 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,9 +58,24 @@ public final class DeliveryConsumer {
     public record Targets(
             DeliveryDispatcher dispatcher,
             Subscriptions subscriptions,
+            SubscriptionService subscribing,
             StatusTopics statuses,
             Runnable interestsChanged,
             Supplier<CompletableFuture<Void>> capacity) {}
+
+    /** A record other than a delivery, and the area in it: that is indexed here, and not on the edge's thread. */
+    private record Answer(SpecificRecord record, @Nullable Area area) {
+        static Answer of(SpecificRecord record) throws UndecodableException {
+            ByteBuffer wkb = record instanceof Resolved resolved
+                    ? resolved.getArea()
+                    : record instanceof NeighborhoodStatus status ? status.getArea() : null;
+            try {
+                return new Answer(record, wkb == null ? null : GeofenceCodec.readWkb(wkb));
+            } catch (IllegalArgumentException e) {
+                throw new UndecodableException("area: " + e.getMessage());
+            }
+        }
+    }
 
     private final EdgeRuntime runtime;
     private final TopicReader reader;
@@ -127,7 +148,8 @@ public final class DeliveryConsumer {
         try {
             if (record.value() != null) {
                 SpecificRecord value = Framing.decode(record.value());
-                batch.add(value instanceof Delivery delivery ? Routed.of(partition, record, delivery) : value);
+                batch.add(
+                        value instanceof Delivery delivery ? Routed.of(partition, record, delivery) : Answer.of(value));
             }
         } catch (UndecodableException e) {
             runtime.metrics().ignored("undecodable");
@@ -144,7 +166,7 @@ public final class DeliveryConsumer {
                     to.dispatcher().dispatch(routed, now);
                 } else {
                     answered = true;
-                    answer(record, to);
+                    answer((Answer) record, to);
                 }
             } catch (UndecodableException e) {
                 runtime.metrics().ignored("undecodable");
@@ -162,7 +184,8 @@ public final class DeliveryConsumer {
         }
     }
 
-    private void answer(Object record, Targets to) throws UndecodableException {
+    private void answer(Answer answer, Targets to) throws UndecodableException {
+        SpecificRecord record = answer.record();
         if (record instanceof Applied applied) {
             if (!to.subscriptions()
                     .applied(
@@ -171,6 +194,10 @@ public final class DeliveryConsumer {
             }
         } else if (record instanceof Resolved resolved) {
             to.statuses().resolved(resolved);
+            NeighborhoodId asked = to.subscriptions().requested(resolved.getRequestId());
+            if (asked != null && resolved.getReasonCode() == ReasonCode.SUCCESS.code()) {
+                to.subscribing().resolved(asked, answer.area());
+            }
             Map<Integer, Long> positions = new HashMap<>();
             for (FilterPosition position : resolved.getPositions()) {
                 positions.merge(position.getPartition(), position.getOffset(), Math::max);
@@ -184,6 +211,9 @@ public final class DeliveryConsumer {
                             positions);
         } else if (record instanceof NeighborhoodStatus changed) {
             to.statuses().changed(changed);
+            if (changed.getFailure().isEmpty()) {
+                to.subscribing().resolved(NeighborhoodId.of(changed.getNeighborhood()), answer.area());
+            }
         } else {
             throw new UndecodableException(
                     "unexpected record type for an edge: " + record.getClass().getSimpleName());

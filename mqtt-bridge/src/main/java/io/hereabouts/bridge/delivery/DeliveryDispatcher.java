@@ -21,7 +21,6 @@ public final class DeliveryDispatcher {
      */
     public record Start(LogPosition position, long endOffset) {}
 
-    private final SessionTable sessions;
     private final Subscriptions subscriptions;
     private final Outboxes outboxes;
     private final DeliveryLog logs;
@@ -38,7 +37,7 @@ public final class DeliveryDispatcher {
             DeliveryLog logs,
             List<DeliveryInterceptor> interceptors,
             Start start) {
-        this.sessions = sessions;
+
         this.subscriptions = subscriptions;
         this.outboxes = outboxes;
         this.logs = logs;
@@ -80,8 +79,7 @@ public final class DeliveryDispatcher {
             handles = interceptor.intercept(
                     routed, handles, isOfThisRun && routed.message().hops() == 0, now);
         }
-        List<Recipient> recipients =
-                FanOut.expand(subscriptions.table(), handles, routed.message(), sessions::isConnected);
+        List<Recipient> recipients = outboxes.fanOut.expand(handles, routed.message());
         if (recipients.isEmpty() && handles.size() == delivery.getHandles().size()) {
             outboxes.metrics.ignored("no_subscription");
         }

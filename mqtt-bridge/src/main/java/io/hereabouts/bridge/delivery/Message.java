@@ -1,11 +1,17 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.filter.ContentFilter;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +19,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key in {@code publications}: the entity, or {@link Keys#withoutEntity}
  * @param hops how often edges have rerouted it to another member of a shared subscription
+ * @param location where it was published
+ * @param geofence where its subscribers must be
  */
-public record Message(String key, Publication publication, int hops) {
+public record Message(
+        String key, Publication publication, int hops, @Nullable Location location, @Nullable Area geofence) {
 
     private static final int MAX_QOS = 2;
     private static final int MAX_FIELD_BYTES = 65_535;
@@ -37,10 +46,21 @@ public record Message(String key, Publication publication, int hops) {
             ByteBuffer correlation = publication.getCorrelationData();
             require(correlation == null || correlation.remaining() <= MAX_FIELD_BYTES, "long correlation data");
             require(publication.getQos() >= 0 && publication.getQos() <= MAX_QOS, "a QoS other than 0, 1 and 2");
-            return new Message(key, publication, hops);
+            LonLat at = publication.getLocation();
+            Location location = at == null ? null : new Location(at.getLon(), at.getLat());
+            return new Message(key, publication, hops, location, area(publication.getGeofence(), location));
         } catch (IllegalArgumentException e) {
             throw new UndecodableException("publication " + publication.getPublicationId() + ": " + e.getMessage());
         }
+    }
+
+    private static @Nullable Area area(@Nullable String geofence, @Nullable Location location) {
+        Geofence fence = geofence == null ? null : MessageFences.read(geofence);
+        if (fence instanceof Geofence.Around around) {
+            require(location != null, "AROUND and no location");
+            return around.at(Objects.requireNonNull(location));
+        }
+        return (Area) fence;
     }
 
     /** MQTT 5.0 §1.5.4; clients may close the connection at a control character. */
@@ -60,8 +80,22 @@ public record Message(String key, Publication publication, int hops) {
         }
     }
 
-    /** False for a message on a topic of {@code bridge.topics}. */
+    /** False for one that is only located, fenced or on a topic of {@code bridge.topics}. */
     public boolean hasEntity() {
         return Keys.isEntity(key);
+    }
+
+    /** Whether it has an entity, a location or a geofence. */
+    boolean isSpatial() {
+        return hasEntity() || location != null || geofence != null;
+    }
+
+    /** As content filters see it. */
+    public ContentFilter.Input content() {
+        return new ContentFilter.Input(
+                publication.getTopic(),
+                hasEntity() ? key : "",
+                publication.getUserProperties(),
+                publication.getPayload());
     }
 }

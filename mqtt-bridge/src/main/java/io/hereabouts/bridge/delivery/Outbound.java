@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -19,7 +20,13 @@ public sealed interface Outbound {
      * @param duplicate its DUP flag
      * @param expiresAt milliseconds since 1970, or {@link Long#MAX_VALUE}
      */
-    record Publish(Recipient recipient, Message message, int packetId, boolean duplicate, long expiresAt)
+    record Publish(
+            Recipient recipient,
+            Message message,
+            int packetId,
+            boolean duplicate,
+            long expiresAt,
+            UserPropertyNames names)
             implements Outbound {
 
         /** Its RETAIN flag (MQTT 5.0 §3.3.1.3). */
@@ -43,11 +50,17 @@ public sealed interface Outbound {
                 each.accept(property.getName(), property.getValue());
             }
             if (message.hasEntity()) {
-                each.accept(UserPropertyNames.DEFAULT.entity(), message.key());
-                for (String id : recipient.neighborhoodIds()) {
-                    each.accept(UserPropertyNames.DEFAULT.neighborhoodId(), id);
-                }
-                each.accept(UserPropertyNames.DEFAULT.publicationId(), publication.getPublicationId());
+                each.accept(names.entity(), message.key());
+            }
+            // of one that came over MQTT it is among the publisher's, or it is the client's state and not shown
+            if (message.location() != null && publication.getEdge().isEmpty()) {
+                each.accept(names.location(), message.location().toString());
+            }
+            for (Constraint.Name name : recipient.names()) {
+                each.accept(name.isGeofenceId() ? names.geofenceId() : names.neighborhoodId(), name.value());
+            }
+            if (message.isSpatial()) {
+                each.accept(names.publicationId(), publication.getPublicationId());
             }
         }
     }

@@ -332,7 +332,11 @@ public final class Outbox {
         if (copy.message == null) {
             return DropReason.RETENTION;
         }
-        var packet = new Outbound.Publish(copy.recipient, copy.message, copy.packetId, duplicate, copy.ref.expiresAt());
+        if (!duplicate && !all.fanOut.isInside(client, copy.message)) {
+            return DropReason.OUTSIDE_GEOFENCE;
+        }
+        var packet = new Outbound.Publish(
+                copy.recipient, copy.message, copy.packetId, duplicate, copy.ref.expiresAt(), all.names);
         if (to.link.maxPacketBytes() < PacketSize.MAX && PacketSize.of(packet) > to.link.maxPacketBytes()) {
             return DropReason.PACKET_TOO_LARGE;
         }

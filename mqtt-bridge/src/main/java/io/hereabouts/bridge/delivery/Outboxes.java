@@ -8,6 +8,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -60,6 +61,8 @@ public final class Outboxes {
     final long retentionMillis;
     final EdgeMetrics metrics;
     final InstantSource clock;
+    final FanOut fanOut;
+    final UserPropertyNames names;
     final MemoryBudget payloads;
     final MemoryBudget queues;
     int round;
@@ -74,7 +77,15 @@ public final class Outboxes {
     private final DropLog log = new DropLog();
     private boolean reassigning;
 
-    public Outboxes(EdgeConfig config, EdgeMetrics metrics, InstantSource clock, DeliveryLog logs, Reassigner shared) {
+    public Outboxes(
+            EdgeConfig config,
+            EdgeMetrics metrics,
+            InstantSource clock,
+            DeliveryLog logs,
+            FanOut fanOut,
+            Reassigner shared) {
+        this.fanOut = fanOut;
+        this.names = config.names();
         this.limits = config.queues();
         this.retentionMillis = config.topics().deliveryRetention().toMillis();
         this.metrics = metrics;
@@ -83,6 +94,10 @@ public final class Outboxes {
         this.queues = new MemoryBudget(limits.bufferBytes());
         this.loader = new MessageLoader(logs);
         this.shared = shared;
+    }
+
+    public FanOut fanOut() {
+        return fanOut;
     }
 
     void add(Outbox outbox) {
@@ -248,7 +263,13 @@ public final class Outboxes {
     }
 
     void dropped(Copy copy, DropReason reason) {
-        dropped(copy.recipient.client(), copy.recipient.qos(), reason);
+        if (reason == DropReason.OUTSIDE_GEOFENCE && copy.recipient.group() != null) {
+            // another member may be inside
+            orphan(copy);
+            reassign();
+        } else {
+            dropped(copy.recipient.client(), copy.recipient.qos(), reason);
+        }
     }
 
     void dropped(String client, int qos, DropReason reason) {

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -97,7 +99,8 @@ record Page(byte[] framed, int size, Map<String, Long> needs) {
                 kind.log().topic(),
                 kind.log().partition(),
                 recipient.qos(),
-                recipient.neighborhoodIds(),
+                recipient.names(false),
+                recipient.names(true),
                 recipient.subscriptionIdentifiers(),
                 recipient.retain(),
                 group == null
@@ -112,7 +115,10 @@ record Page(byte[] framed, int size, Map<String, Long> needs) {
                 new Recipient(
                         client,
                         kind.getQos(),
-                        List.copyOf(kind.getNeighborhoodIds()),
+                        Stream.concat(
+                                        kind.getNeighborhoodIds().stream().map(id -> new Constraint.Name(id, false)),
+                                        kind.getGeofenceIds().stream().map(id -> new Constraint.Name(id, true)))
+                                .toList(),
                         List.copyOf(kind.getSubscriptionIdentifiers()),
                         kind.getRetain(),
                         group.isEmpty()

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.schemas.avro.RetainFlag;
 import java.util.List;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * What one client gets of one publication.
  *
  * @param qos the lower of the publication's and the highest of the matching subscriptions'
- * @param neighborhoodIds of the matching subscriptions, as the client named them
+ * @param names of the matching subscriptions, as the client named them
  * @param subscriptionIdentifiers of the matching subscriptions
  * @param retain {@code RETAINED} if the client gets it because it was retained (MQTT 5.0 §3.3.1.3)
  * @param group null unless the client gets it as a member of a shared subscription
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record Recipient(
         String client,
         int qos,
-        List<String> neighborhoodIds,
+        List<Constraint.Name> names,
         List<Integer> subscriptionIdentifiers,
         RetainFlag retain,
         @Nullable Group group) {
@@ -25,5 +26,13 @@ public record Recipient(
     /** Whether the session's subscriptions and the deliveries alone say that it gets the publication. */
     boolean isReproducible() {
         return group == null && retain != RetainFlag.RETAINED;
+    }
+
+    /** The names that are, or are not, a {@code geofence-id}. */
+    List<String> names(boolean geofenceIds) {
+        return names.stream()
+                .filter(name -> name.isGeofenceId() == geofenceIds)
+                .map(Constraint.Name::value)
+                .toList();
     }
 }

@@ -10,6 +10,7 @@ import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.ops.Lookup;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers {@code /clients?id=ID} with what an edge knows of a client. With {@code &entity=ID}, and perhaps
- * {@code &topic=NAME}, it adds the {@link Explanation} why the client gets such publications or not. Thread-safe.
+ * {@code &topic=NAME}, it adds the {@link Explanation} why the client gets such publications or not. With
+ * {@code location}, {@code geofence} or {@code payload} it adds the checks of a {@link Probe} instead. Thread-safe.
  */
 public final class ClientLookup implements Lookup {
 
@@ -29,6 +31,7 @@ public final class ClientLookup implements Lookup {
 
     private static final String ENTITY = "entity";
     private static final String TOPIC = "topic";
+    private static final Set<String> OF_PROBE = Set.of("location", "geofence", "payload");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final ClientReports clients;
@@ -45,6 +48,11 @@ public final class ClientLookup implements Lookup {
     public Optional<JsonNode> of(String client, Map<String, String> more) throws TimeoutException {
         if (more.isEmpty()) {
             return clients.of(client).map(ClientLookup::json);
+        }
+        if (!Collections.disjoint(more.keySet(), OF_PROBE)) {
+            Probe probe = Probe.of(more);
+            return clients.of(client)
+                    .map(report -> json(report).set("checks", JSON.valueToTree(clients.check(client, probe))));
         }
         if (!more.containsKey(ENTITY) || !Set.of(ENTITY, TOPIC).containsAll(more.keySet())) {
             throw new IllegalArgumentException("expected " + PATH + "?id=…[&entity=…[&topic=…]]");

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,18 @@ public final class ClientReports {
      */
     public Optional<ClientReport> of(String client) {
         return Futures.await(loop.submit(() -> report(client)), TIMEOUT, "look up a client");
+    }
+
+    /** The checks of a publication for each of the client's subscriptions, named as {@link Explanation} does. */
+    List<Explanation.Path> check(String client, Probe probe) {
+        return Futures.await(
+                loop.submit(() -> subscriptions.table().ofClient(client).stream()
+                        .filter(Subscription::isRouted)
+                        .map(each -> new Explanation.Path(
+                                Explanation.name(each, subscriptions.edge()), probe.check(each, subscriptions.table())))
+                        .toList()),
+                TIMEOUT,
+                "check a publication");
     }
 
     private Optional<ClientReport> report(String client) {

@@ -62,6 +62,9 @@ public final class Explanation {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** Stands for the checks of a {@link Probe}. */
+    public static final Step AT_EDGE = new Step(false, "only its edge can check its geofence and content filter");
+
     /**
      * One condition for the client to get the publications.
      *
@@ -97,20 +100,22 @@ public final class Explanation {
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
     private final Duration leaseAge;
-    private final EntityId entity;
+    private final @Nullable EntityId entity;
     private final @Nullable TopicName topic;
     private final TopicPartition filters;
     private final TopicPartition publications;
     private final Clock clock;
 
-    private Explanation(Stack stack, TopicCatalogue topics, EntityId entity, @Nullable TopicName topic, Clock clock) {
+    private Explanation(
+            Stack stack, TopicCatalogue topics, @Nullable EntityId entity, @Nullable TopicName topic, Clock clock) {
         this.kafka = stack.kafka();
         this.topics = topics;
         this.leaseAge = stack.edgeTimeout();
         this.entity = entity;
         this.topic = topic;
         this.clock = clock;
-        int partition = Partitions.partitionOf(entity, topics.partitions());
+        // without an entity, what matters is in every partition
+        int partition = entity == null ? 0 : Partitions.partitionOf(entity, topics.partitions());
         this.filters = new TopicPartition(topics.filters(), partition);
         this.publications = new TopicPartition(topics.publications(), partition);
     }
@@ -118,12 +123,14 @@ public final class Explanation {
     /**
      * Inspects the current state.
      *
+     * @param entity null for publications without one
      * @param topic the topic name that is published to; null for any
      * @param clock about as Kafka's
      * @return one path for each subscription of the client; empty if it has none
      * @throws TimeoutException if Kafka does not answer, or refuses to
      */
-    public static List<Path> of(Stack stack, String client, EntityId entity, @Nullable TopicName topic, Clock clock)
+    public static List<Path> of(
+            Stack stack, String client, @Nullable EntityId entity, @Nullable TopicName topic, Clock clock)
             throws InterruptedException, TimeoutException {
         try {
             TopicCatalogue now = stack.topics()
@@ -182,7 +189,7 @@ public final class Explanation {
                     interests.containsKey(text(Keys.interest(interest)))
                             ? new Step(true, "its edge has asked for it")
                             : new Step(false, "its edge has not asked the resolver for it"));
-            if (!interest.neighborhood().equals(NeighborhoodId.EVERYWHERE)) {
+            if (interest.neighborhood().hasMembers()) {
                 steps.add(member(applicable.get(text(Keys.slice(interest.neighborhood())))));
             }
             ConsumerRecord<byte[], byte[]> filter = applicable.get(text(Keys.filterInterest(interest)));
@@ -190,17 +197,23 @@ public final class Explanation {
                     filter == null
                             ? new Step(false, "there is no filter for it in " + filters)
                             : router.applied(filter.offset()));
-            if (interest.isShared()) {
-                steps.add(chosen(interest, applicable.values(), edges));
+            if (interest.isShared() && entity != null) {
+                steps.add(chosen(entity, interest, applicable.values(), edges));
             }
             steps.add(router.routes());
+            if (!subscription.constraint().digest().isEmpty()) {
+                steps.add(AT_EDGE);
+            }
             paths.add(new Path(name(subscription, edge), steps));
         }
         return paths;
     }
 
-    private static String name(Subscription subscription, EdgeId edge) {
-        String what = subscription.name().map(name -> "neighborhood " + name).orElse("without neighborhood");
+    static String name(Subscription subscription, EdgeId edge) {
+        String what = subscription
+                .name()
+                .map(name -> (subscription.constraint().descriptor().isEmpty() ? "named " : "neighborhood ") + name)
+                .orElse("without neighborhood");
         return subscription.filter().text() + ", " + what + ", on edge " + edge;
     }
 
@@ -224,6 +237,9 @@ public final class Explanation {
     }
 
     private Step member(@Nullable ConsumerRecord<byte[], byte[]> slice) {
+        if (entity == null) {
+            return new Step(false, "the publication has no entity, and the subscription has a neighborhood");
+        }
         if (slice == null) {
             return new Step(
                     false, entity + " is not in the neighborhood, which has no entity in its partition " + filters);
@@ -249,7 +265,8 @@ public final class Explanation {
      * Whether the interest's edge is the one of its group that gets what is about the entity. Which of its members gets
      * it is that edge's choice.
      */
-    private Step chosen(Interest own, Collection<ConsumerRecord<byte[], byte[]>> filtersNow, EdgeRegistry edges) {
+    private Step chosen(
+            EntityId entity, Interest own, Collection<ConsumerRecord<byte[], byte[]>> filtersNow, EdgeRegistry edges) {
         Set<EdgeId> all = new TreeSet<>();
         for (ConsumerRecord<byte[], byte[]> filter : filtersNow) {
             sharedInterest(filter.key())

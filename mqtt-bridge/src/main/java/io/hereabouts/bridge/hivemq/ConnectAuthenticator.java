@@ -44,18 +44,18 @@ final class ConnectAuthenticator {
     private final Audit audit;
 
     private final AccessControl access;
-    private final WillInterceptor wills;
+    private final ConnectChecks checks;
 
     private final Security security;
     private final Sessions sessions;
 
     ConnectAuthenticator(
-            EdgeRuntime runtime, Security security, AccessControl access, WillInterceptor wills, Sessions sessions) {
+            EdgeRuntime runtime, Security security, AccessControl access, ConnectChecks checks, Sessions sessions) {
         this.runtime = runtime;
         this.security = security;
         this.audit = security.audit();
         this.access = access;
-        this.wills = wills;
+        this.checks = checks;
         this.sessions = sessions;
     }
 
@@ -105,14 +105,14 @@ final class ConnectAuthenticator {
     private void checked(
             Connection connection, ConnectPacket connect, AuthenticationResult outcome, Async<SimpleAuthOutput> held) {
         if (outcome instanceof AuthenticationResult.Admitted admitted) {
-            Optional<AuthenticationResult.Denied> will = wills.authorize(connection, connect, admitted.acl())
-                    .map(refusedWill -> new AuthenticationResult.Denied(
-                            refusedWill.metricTag(), refusedWill.code(), refusedWill.reason(), refusedWill.reason()));
-            if (will.isEmpty()) {
+            Optional<AuthenticationResult.Denied> denied = checks.authorize(connection, connect, admitted.acl())
+                    .map(refused -> new AuthenticationResult.Denied(
+                            refused.metricTag(), refused.code(), refused.reason(), refused.reason()));
+            if (denied.isEmpty()) {
                 admitUnlessOwned(connection, admitted, held);
                 return;
             }
-            refuse(connection, will.get(), held.getOutput());
+            refuse(connection, denied.get(), held.getOutput());
         } else if (outcome instanceof AuthenticationResult.Denied denied) {
 
             refuse(connection, denied, held.getOutput());

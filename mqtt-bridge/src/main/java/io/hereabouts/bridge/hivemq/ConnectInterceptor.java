@@ -14,6 +14,7 @@ import com.hivemq.extension.sdk.api.events.client.parameters.DisconnectEventInpu
 import com.hivemq.extension.sdk.api.interceptor.connect.ConnectInboundInterceptor;
 import com.hivemq.extension.sdk.api.interceptor.connect.parameter.ConnectInboundInput;
 import com.hivemq.extension.sdk.api.interceptor.connect.parameter.ConnectInboundOutput;
+import com.hivemq.extension.sdk.api.packets.connect.ConnectPacket;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.hivemq.internal.ReasonCodes;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
@@ -28,14 +29,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows connections from CONNECT to their end. Refuses a CONNECT with an invalid will, and takes wills about entities
- * from HiveMQ. Thread-safe.
+ * Follows connections from CONNECT to their end. Refuses a CONNECT with an invalid will or location, and takes wills
+ * about entities from HiveMQ. Thread-safe.
  */
 final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEventListener, ConnectInboundInterceptor {
 
-    private static final String WILL = "hereabouts.will";
+    private static final String CHECKED = "hereabouts.checked";
 
-    private final WillInterceptor wills;
+    private final ConnectChecks checks;
     private final Optional<ConnectAuthenticator> connectAuthenticator;
 
     /**
@@ -47,21 +48,20 @@ final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEv
     private final AtomicLong last = new AtomicLong();
 
     /**
-     * Wills between the CONNECT and the start of the connection. HiveMQ may never report that start, so the keys are
+     * CONNECT packets until the start of their connections. HiveMQ may never report that start, so the keys are
      * weak: HiveMQ holds them as long as the connection is open.
      */
-    private final Map<ConnectionInformation, RequestedWill> requestedWills =
-            Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<ConnectionInformation, CheckedConnect> checked = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final SessionConnection.Shared edge;
 
     ConnectInterceptor(SessionConnection.Shared edge) {
         EdgeRuntime runtime = edge.runtime();
         this.edge = edge;
-        this.wills = new WillInterceptor(runtime, edge.security(), edge.publishing());
+        this.checks = new ConnectChecks(runtime, edge.security(), edge.publishing());
         this.connectAuthenticator = edge.security()
                 .access()
-                .map(access -> new ConnectAuthenticator(runtime, edge.security(), access, wills, edge.sessions()));
+                .map(access -> new ConnectAuthenticator(runtime, edge.security(), access, checks, edge.sessions()));
         connectAuthenticator.ifPresent(authenticator -> runtime.beforeClients(() -> authenticator.start(this::open)));
     }
 
@@ -73,22 +73,23 @@ final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEv
     public void onConnect(ConnectInboundInput input, ConnectInboundOutput output) {
         ConnectionInformation information = input.getConnectionInformation();
 
-        input.getConnectPacket().getWillPublish().ifPresent(will -> {
-            information.getConnectionAttributeStore().putAsString(WILL, "asked");
-            requestedWills.put(
+        ConnectPacket connect = input.getConnectPacket();
+        if (connect.getWillPublish().isPresent() || !connect.getUserProperties().isEmpty()) {
+            information.getConnectionAttributeStore().putAsString(CHECKED, "asked");
+            checked.put(
                     information,
-                    wills.intercept(will, input.getClientInformation().getClientId(), output.getConnectPacket()));
-        });
+                    checks.intercept(connect, input.getClientInformation().getClientId(), output.getConnectPacket()));
+        }
     }
 
-    private RequestedWill takeRequestedWill(ConnectionInformation information) {
-        RequestedWill will = requestedWills.remove(information);
-        if (will != null) {
-            return will;
+    private CheckedConnect takeChecked(ConnectionInformation information) {
+        CheckedConnect connect = checked.remove(information);
+        if (connect != null) {
+            return connect;
         }
-        return information.getConnectionAttributeStore().getAsString(WILL).isPresent()
-                ? RequestedWill.refused("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error")
-                : RequestedWill.PLAIN;
+        return information.getConnectionAttributeStore().getAsString(CHECKED).isPresent()
+                ? CheckedConnect.refused("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error")
+                : CheckedConnect.PLAIN;
     }
 
     @Override
@@ -100,7 +101,7 @@ final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEv
                 information.getInetAddress().map(InetAddress::getHostAddress).orElse("");
         connections.put(
                 information,
-                new Connection(number, client, takeRequestedWill(information), address, input.getConnectPacket()));
+                new Connection(number, client, takeChecked(information), address, input.getConnectPacket()));
     }
 
     /**
@@ -112,20 +113,21 @@ final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEv
         if (admitting == Interceptors.Admitting.EDGE || connectAuthenticator.isPresent()) {
             return this;
         }
-        return will(input.getConnectionInformation()).refused().isPresent() ? this : null;
+        return connectOf(input.getConnectionInformation()).refused().isPresent() ? this : null;
     }
 
-    private RequestedWill will(ConnectionInformation information) {
+    private CheckedConnect connectOf(ConnectionInformation information) {
         Connection connection = of(information);
-        return connection == null ? RequestedWill.PLAIN : connection.will;
+        return connection == null ? CheckedConnect.PLAIN : connection.connect;
     }
 
     @Override
     public void onConnect(SimpleAuthInput input, SimpleAuthOutput output) {
         Connection connection = of(input.getConnectionInformation());
-        Optional<RefusedWill> refused = will(input.getConnectionInformation()).refused();
+        Optional<RefusedConnect> refused =
+                connectOf(input.getConnectionInformation()).refused();
         if (connectAuthenticator.isPresent() && connection != null) {
-            // only an admitted client learns what is wrong with a will
+            // only an admitted client learns what is wrong with its CONNECT
             connectAuthenticator.get().decide(connection, input, output);
         } else if (connectAuthenticator.isPresent()) {
             output.failAuthentication();

@@ -6,6 +6,7 @@ import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Audit;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +23,7 @@ final class Connection {
     /** Whether HiveMQ has a will for it that is published only after a delay. */
     final boolean hasDelayedPlainWill;
 
-    /** What is to be published when it is lost. */
-    final RequestedWill will;
+    final CheckedConnect connect;
 
     /** The address of the client, for the audit log. */
     final String address;
@@ -33,6 +33,7 @@ final class Connection {
 
     private @Nullable ClientPipeline pipeline;
     private @Nullable Permissions permissions;
+    private @Nullable ContentFilterInterceptor contentFilters;
 
     private @Nullable SubscriptionAuthorizer authorizer;
     private @Nullable Admission admission;
@@ -40,11 +41,11 @@ final class Connection {
     private @Nullable Future<?> onClose;
     private boolean closed;
 
-    Connection(long number, String client, RequestedWill will, String address, ConnectPacket connect) {
+    Connection(long number, String client, CheckedConnect checked, String address, ConnectPacket connect) {
         this.address = address;
         this.userName = connect.getUserName().orElse("");
         this.number = number;
-        this.will = will;
+        this.connect = checked;
         this.client = client;
         this.keepAliveSeconds = connect.getKeepAlive();
         this.maxPacketBytes = connect.getMaximumPacketSize();
@@ -126,5 +127,14 @@ final class Connection {
 
     synchronized @Nullable SubscriptionAuthorizer authorizer() {
         return authorizer;
+    }
+
+    synchronized void contentFilters(ContentFilterInterceptor interceptor) {
+        contentFilters = interceptor;
+    }
+
+    /** Set before any other interceptor is installed. */
+    synchronized ContentFilterInterceptor contentFilters() {
+        return Objects.requireNonNull(contentFilters);
     }
 }

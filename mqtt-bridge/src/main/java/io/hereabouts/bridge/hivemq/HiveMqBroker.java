@@ -16,6 +16,7 @@ import com.hivemq.extension.sdk.api.services.subscription.TopicSubscription;
 import io.hereabouts.bridge.hivemq.internal.BrokerSessions;
 import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
 import io.hereabouts.bridge.hivemq.internal.ReasonCodes;
+import io.hereabouts.bridge.retained.BrokerRetained;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.session.Broker;
 import io.hereabouts.bridge.subscription.HiddenTopics;
@@ -54,10 +55,10 @@ import org.slf4j.LoggerFactory;
  * The {@link Broker} port on HiveMQ's SDK. The features get it before HiveMQ starts, and may use it from
  * {@link EdgeRuntime#beforeClients} on. Thread-safe.
  */
-public final class HiveMqBroker implements Broker {
+public final class HiveMqBroker implements Broker, BrokerRetained {
 
     private static final Logger LOG = LoggerFactory.getLogger(HiveMqBroker.class);
-    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+
     private static final Subscription.Options MARKER = new Subscription.Options(0, false, false, 0, null);
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
@@ -69,6 +70,7 @@ public final class HiveMqBroker implements Broker {
             BrokerSessions sessions) {}
 
     private final Clock clock;
+    private final UserPropertyNames names;
     private final boolean persistent;
 
     /** By client, its last operation that has not completed. */
@@ -79,6 +81,7 @@ public final class HiveMqBroker implements Broker {
 
     public HiveMqBroker(EdgeRuntime runtime) {
         this.clock = runtime.clock();
+        this.names = runtime.config().names();
         this.persistent = runtime.config().isBrokerPersistent();
         runtime.checkReadiness(this::checkListener);
         runtime.afterStart(() -> runtime.own(this::stopping));
@@ -95,7 +98,7 @@ public final class HiveMqBroker implements Broker {
                 Services.clientService(),
                 Services.subscriptionStore(),
                 Services.adminService(),
-                new BrokerSessions(Services.clientService()));
+                new BrokerSessions(Services.clientService(), Services.retainedMessageStore()));
         running = true;
     }
 
@@ -124,7 +127,7 @@ public final class HiveMqBroker implements Broker {
                 .payload(ByteBuffer.wrap(json))
                 .payloadFormatIndicator(PayloadFormatIndicator.UTF_8)
                 .contentType("application/json")
-                .userProperty(NAMES.neighborhoodId(), neighborhoodId);
+                .userProperty(names.neighborhoodId(), neighborhoodId);
         return sdk().publisher()
                 .publishToClient(builder.build(), client)
                 .thenApply(result -> result == PublishToClientResult.SUCCESSFUL);
@@ -141,30 +144,58 @@ public final class HiveMqBroker implements Broker {
             return CompletableFuture.completedStage(null);
         }
         return inOrder(client, () -> (clear ? sdk().sessions().clear(client) : done())
-                        .thenCompose(cleared -> subscribe(client, subscriptions)))
+                        .thenCompose(cleared -> reconcile(client, subscriptions)))
                 .thenAccept(done -> {});
     }
 
     /** Adds what HiveMQ lacks, and removes the hidden topic filters of subscriptions that the edge has taken back. */
-    private CompletableFuture<Void> subscribe(String client, List<Subscription> subscriptions) {
+    private CompletableFuture<Void> reconcile(String client, List<Subscription> subscriptions) {
         SubscriptionStore store = sdk().subscriptions();
         return store.getSubscriptions(client).thenCompose(stored -> {
-            Set<TopicSubscription> missing = new HashSet<>();
+            Set<TopicSubscription> missing = wanted(subscriptions);
             Set<String> unwanted = stored.stream()
                     .map(TopicSubscription::getTopicFilter)
                     .filter(HiddenTopics::isHidden)
                     .collect(Collectors.toSet());
             unwanted.remove(HiddenTopics.STORED);
-            for (Subscription subscription : subscriptions) {
-                String filter = subscription.brokerFilter();
-                missing.add(BrokerSessions.subscription(filter, subscription.options()));
-                unwanted.remove(filter);
-            }
+            missing.forEach(each -> unwanted.remove(each.getTopicFilter()));
             missing.removeAll(stored);
             return CompletableFuture.allOf(
                     missing.isEmpty() ? done() : store.addSubscriptions(client, missing),
                     unwanted.isEmpty() ? done() : store.removeSubscriptions(client, unwanted));
         });
+    }
+
+    /** Adds or replaces subscriptions. Never fails. */
+    CompletionStage<Void> subscribe(String client, List<Subscription> subscriptions) {
+        return subscriptions.isEmpty()
+                ? done()
+                : inOrder(client, () -> sdk().subscriptions().addSubscriptions(client, wanted(subscriptions)))
+                        .thenAccept(done -> {});
+    }
+
+    /** Of those with one topic filter in HiveMQ, the one with the highest QoS stands for all. */
+    private static Set<TopicSubscription> wanted(List<Subscription> subscriptions) {
+        Map<String, Subscription.Options> options = new HashMap<>();
+        for (Subscription subscription : subscriptions) {
+            options.merge(
+                    subscription.brokerFilter(),
+                    subscription.options(),
+                    (one, other) -> one.qos() < other.qos() ? other : one);
+            if (subscription.constraint().isContentOnly()) {
+                options.put(HiddenTopics.FILTERED, MARKER);
+            }
+        }
+        Set<TopicSubscription> wanted = new HashSet<>();
+        options.forEach((filter, of) -> wanted.add(BrokerSessions.subscription(filter, of)));
+        return wanted;
+    }
+
+    @Override
+    public CompletionStage<Boolean> removeUpTo(String topic, long time) {
+        // no client id has U+0000
+        return inOrder("\0" + topic, () -> sdk().sessions().removeRetained(topic, time))
+                .thenApply(later -> later.orElse(false));
     }
 
     @Override

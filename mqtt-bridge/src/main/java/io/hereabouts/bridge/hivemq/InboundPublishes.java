@@ -7,21 +7,27 @@ import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.TimeBudget;
 import io.hereabouts.bridge.security.Security;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides on the PUBLISH packets of one connection. Those with an entity or on a bridged topic go to Kafka, and the
- * rest stays with HiveMQ. Runs on the connection's event loop.
+ * Decides on the PUBLISH packets of one connection. Those with an entity, a location or a geofence, or on a bridged
+ * topic, go to Kafka, and the rest stays with HiveMQ. Runs on the connection's event loop.
  */
 final class InboundPublishes implements PublishIntake {
 
@@ -34,13 +40,20 @@ final class InboundPublishes implements PublishIntake {
     private final Connection connection;
     private final ReceivedPublishes received;
     private final PublicationRecords records;
+    private final ConnectionLocation location;
+    private final TimeBudget budget = new TimeBudget(System.nanoTime());
+
+    /** Once true, its located messages are keyed by topic name as retained ones are, to stay in order with them. */
+    private boolean retains;
 
     InboundPublishes(
             EdgeRuntime runtime,
             Security security,
             Publishing publishing,
             Connection connection,
-            ReceivedPublishes received) {
+            ReceivedPublishes received,
+            ConnectionLocation location) {
+        this.location = location;
         this.runtime = runtime;
         this.security = security;
         this.publishing = publishing;
@@ -55,6 +68,8 @@ final class InboundPublishes implements PublishIntake {
             Optional<CompletableFuture<Void>> duplicate =
                     publish.getQos() == Qos.EXACTLY_ONCE ? received.duplicate(publish.getPacketId()) : Optional.empty();
             return duplicate.isPresent() ? new Taken(duplicate.get()) : decide(publish);
+        } catch (RefusedException e) {
+            return refuse(publish, e.refusal);
         } catch (RuntimeException | LinkageError e) {
             LOG.error("Failed to process a PUBLISH from client {}", connection.client, e);
             return refuse(
@@ -63,15 +78,23 @@ final class InboundPublishes implements PublishIntake {
         }
     }
 
-    private Outcome decide(PublishPacket publish) {
+    private Outcome decide(PublishPacket publish) throws RefusedException {
         String topic = publish.getTopic();
-        List<String> entities = PublicationRecords.entities(publish);
+        List<String> entities = records.entities(publish);
         boolean hasReserved = records.countReserved(publish);
         if (topic.startsWith("$")) {
             // HiveMQ disconnects the client
             runtime.metrics().refused("publish", "dollar_topic");
-            return new ToBroker(List.of());
+            return new ToBroker(List.of(), DONE);
         }
+        if (topic.equals(ConnectionLocation.TOPIC)) {
+            return report(publish);
+        }
+        Placement own = readPlacement(publish);
+        if (own.location() != null) {
+            location.checkNotPinned();
+        }
+        Placement placement = own.orAt(location.current());
         if (!entities.isEmpty()) {
             PublishRules.Decision decision = publishing
                     .rules()
@@ -80,11 +103,14 @@ final class InboundPublishes implements PublishIntake {
                             entity -> isPermitted(publish)
                                     && security.mayPublish(connection.acl(), topic, Optional.of(entity)));
             return decision instanceof PublishRules.Accept accepted
-                    ? write(publish, accepted.entity().value())
+                    ? new Taken(write(publish, placement, accepted.entity().value()))
                     : refuse(publish, (PublishRules.Refuse) decision);
         }
         if (!security.mayPublish(connection.acl(), topic, Optional.empty())) {
             return refuse(publish, PublishRules.notAuthorized(topic, Optional.empty()));
+        }
+        if (!placement.isEmpty()) {
+            return located(publish, placement, own.location());
         }
         if (publishing.isBridged(topic) && isPermitted(publish)) {
             // what is retained here alone would stay beside what other edges retain
@@ -93,14 +119,67 @@ final class InboundPublishes implements PublishIntake {
                         .rules()
                         .checkBridged(PublicationRecords.facts(publish, List.of()))
                         .map(refused -> refuse(publish, refused))
-                        .orElseGet(() -> write(publish, Keys.withoutEntity(topic)));
+                        .orElseGet(() -> new Taken(write(publish, placement, Keys.withoutEntity(topic))));
             }
             runtime.metrics().dropped(DropReason.NOT_BRIDGED, 0);
         }
         if (publish.getQos() == Qos.EXACTLY_ONCE) {
             received.acceptForBroker(publish.getPacketId());
         }
-        return new ToBroker(hasReserved ? PublicationRecords.RESERVED : List.of());
+        boolean isEmpty = !publish.getPayload().map(ByteBuffer::hasRemaining).orElse(false);
+        return new ToBroker(
+                hasReserved ? records.reserved : List.of(),
+                publish.getRetain() && isPermitted(publish) ? publishing.retainedByBroker(topic, isEmpty) : DONE);
+    }
+
+    /** Every edge that gets the message reads its geofence as well, so the time for that is limited here. */
+    private Placement readPlacement(PublishPacket publish) throws RefusedException {
+        UserPropertyNames names = runtime.config().names();
+        if (publish.getUserProperties().getFirst(names.geofence()).isEmpty()) {
+            return Placement.read(publish.getUserProperties(), names);
+        }
+        long begin = System.nanoTime();
+        if (!budget.isAvailable(begin)) {
+            throw new RefusedException(
+                    PublishRules.Reason.TOO_COSTLY,
+                    ReasonCode.QUOTA_EXCEEDED,
+                    names.geofence() + ": the client's geofences take too long to read; send simpler ones, or fewer");
+        }
+        try {
+            return Placement.read(publish.getUserProperties(), names);
+        } finally {
+            budget.spend(System.nanoTime() - begin - TimeBudget.NANOS_PER_MESSAGE);
+        }
+    }
+
+    private Outcome report(PublishPacket publish) throws RefusedException {
+        CompletableFuture<Void> moved = location.report(
+                publish.getPayload().orElse(ByteBuffer.allocate(0)), publish.getQos() != Qos.AT_MOST_ONCE);
+        return new Taken(moved.exceptionally(failure -> {
+            runtime.metrics().refused("publish", PublishRules.Reason.NOT_ACTIVE.name());
+            throw new RefusedLaterException(
+                    ReasonCode.QUOTA_EXCEEDED, "the client has moved, but its geofences are not active there yet");
+        }));
+    }
+
+    /** @param reported the message's own location, which becomes the client's */
+    private Outcome located(PublishPacket publish, Placement placement, @Nullable Location reported) {
+        String topic = publish.getTopic();
+        Optional<PublishRules.Refuse> refused = isPermitted(publish)
+                ? publishing.rules().checkLocated(PublicationRecords.facts(publish, List.of()))
+                : Optional.of(PublishRules.notAuthorized(topic, Optional.empty()));
+        if (refused.isPresent()) {
+            return refuse(publish, refused.get());
+        }
+        CompletableFuture<Void> moved = reported == null ? DONE : location.move(reported, OptionalLong.empty(), false);
+        retains |= publish.getRetain();
+        CompletableFuture<Void> stored = write(
+                publish,
+                placement,
+                retains || publishing.isBridged(topic)
+                        ? Keys.withoutEntity(topic)
+                        : Keys.ofPublisher(connection.client));
+        return new Taken(stored.thenCompose(done -> moved));
     }
 
     /** By another extension's permissions. HiveMQ checks those itself for what it delivers itself. */
@@ -108,9 +187,9 @@ final class InboundPublishes implements PublishIntake {
         return connection.mayPublish(publish.getTopic(), publish.getQos().getQosNumber(), publish.getRetain());
     }
 
-    private Outcome write(PublishPacket publish, String key) {
+    private CompletableFuture<Void> write(PublishPacket publish, Placement placement, String key) {
         int qos = publish.getQos().getQosNumber();
-        Publication publication = records.of(publish, PublicationRecords.newId(), connection.client);
+        Publication publication = records.of(publish, placement, connection.client);
         CompletableFuture<Void> stored = qos == 2
                 ? publishing.writeOnce(received, publish.getPacketId(), key, publication)
                 : publishing.write(qos, key, publication);
@@ -120,7 +199,7 @@ final class InboundPublishes implements PublishIntake {
                 publishing.count(qos, failure == null);
             }
         });
-        return new Taken(stored);
+        return stored;
     }
 
     private Outcome refuse(PublishPacket publish, PublishRules.Refuse why) {

@@ -52,11 +52,11 @@ public final class Interceptors {
         this.runtime = runtime;
         this.broker = broker;
         this.outboxes = out.outboxes();
-        this.connects =
-                new ConnectInterceptor(new SessionConnection.Shared(runtime, security, sessions, publishing, outboxes));
+        this.connects = new ConnectInterceptor(
+                new SessionConnection.Shared(runtime, security, sessions, publishing, out.subscriptions(), outboxes));
         this.packets = List.of(
                 new SubscribeInterceptor(runtime, security, out.subscriptions(), out.statuses()),
-                new UnsubscribeInterceptor(broker, out.subscriptions()));
+                new UnsubscribeInterceptor(runtime, broker, out.subscriptions()));
     }
 
     /**
@@ -95,6 +95,7 @@ public final class Interceptors {
             try {
                 connection.permissions(new Permissions(context.getDefaultPermissions()));
 
+                connection.contentFilters(new ContentFilterInterceptor(runtime, broker, connection.client, context));
                 packets.forEach(interceptor -> interceptor.install(connection, context));
                 connects.install(connection, context, in.getConnectionInformation());
             } catch (RuntimeException | LinkageError e) {

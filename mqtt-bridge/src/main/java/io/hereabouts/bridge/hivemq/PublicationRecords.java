@@ -5,6 +5,8 @@ import com.hivemq.extension.sdk.api.packets.publish.PayloadFormatIndicator;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -27,15 +29,21 @@ final class PublicationRecords {
     private static final long RUN = new SecureRandom().nextLong();
     private static final AtomicLong LAST = new AtomicLong();
 
-    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
-
-    /** The user properties that only the edge may set. */
-    static final List<String> RESERVED = List.of(NAMES.neighborhoodId(), NAMES.publicationId());
-
     private final EdgeRuntime runtime;
+    private final UserPropertyNames names;
+
+    /** See {@link #reserved}. */
+    final List<String> reserved;
 
     PublicationRecords(EdgeRuntime runtime) {
         this.runtime = runtime;
+        this.names = runtime.config().names();
+        this.reserved = reserved(names);
+    }
+
+    /** The user properties that only the edge may set. */
+    static List<String> reserved(UserPropertyNames names) {
+        return List.of(names.neighborhoodId(), names.geofenceId(), names.publicationId());
     }
 
     /** What the rules need to know of a PUBLISH or a will. */
@@ -50,15 +58,15 @@ final class PublicationRecords {
     }
 
     /** The values of the {@code entity} properties. */
-    static List<String> entities(PublishPacket publish) {
-        return publish.getUserProperties().getAllForName(NAMES.entity());
+    List<String> entities(PublishPacket publish) {
+        return publish.getUserProperties().getAllForName(names.entity());
     }
 
     /** Removes and counts the user properties that only the edge may set. */
     void strip(ModifiableUserProperties properties) {
         int stripped = 0;
-        for (String reserved : RESERVED) {
-            stripped += properties.removeName(reserved).size();
+        for (String name : reserved) {
+            stripped += properties.removeName(name).size();
         }
         if (stripped > 0) {
             runtime.metrics().stripped(stripped);
@@ -67,14 +75,14 @@ final class PublicationRecords {
 
     /** Counts the user properties that only the edge may set; returns whether there are any. */
     boolean countReserved(PublishPacket publish) {
-        int reserved = 0;
+        int found = 0;
         for (var property : publish.getUserProperties().asList()) {
-            reserved += RESERVED.contains(property.getName()) ? 1 : 0;
+            found += reserved.contains(property.getName()) ? 1 : 0;
         }
-        if (reserved > 0) {
-            runtime.metrics().stripped(reserved);
+        if (found > 0) {
+            runtime.metrics().stripped(found);
         }
-        return reserved > 0;
+        return found > 0;
     }
 
     /** The bytes in the record that the client chooses, without the payload. */
@@ -95,19 +103,22 @@ final class PublicationRecords {
     }
 
     /** A publication-id that no other publication has. */
-    static String newId() {
+    private static String newId() {
         return HexFormat.of().toHexDigits(RUN) + HexFormat.of().toHexDigits(LAST.incrementAndGet());
     }
 
     /** The record, without the user properties that only the edge may set. */
-    Publication of(PublishPacket publish, String id, String client) {
+    Publication of(PublishPacket publish, Placement placement, String client) {
+        Location location = placement.location();
         List<UserProperty> others = publish.getUserProperties().asList().stream()
-                .filter(p -> !p.getName().equals(NAMES.entity()) && !RESERVED.contains(p.getName()))
+                .filter(p -> !p.getName().equals(names.entity()) && !reserved.contains(p.getName()))
                 .map(p -> new UserProperty(p.getName(), p.getValue()))
                 .toList();
         return new Publication(
                 publish.getTopic(),
-                id,
+                location == null ? null : new LonLat(location.lon(), location.lat()),
+                placement.geofence(),
+                newId(),
                 client,
                 runtime.config().edge().value(),
                 publish.getQos().getQosNumber(),

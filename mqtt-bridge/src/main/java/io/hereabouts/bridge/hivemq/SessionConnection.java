@@ -13,6 +13,7 @@ import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.DropReason;
@@ -27,7 +28,12 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
 
     /** What all connections of an edge use. */
     record Shared(
-            EdgeRuntime runtime, Security security, Sessions sessions, Publishing publishing, Outboxes outboxes) {}
+            EdgeRuntime runtime,
+            Security security,
+            Sessions sessions,
+            Publishing publishing,
+            SubscriptionService subscriptions,
+            Outboxes outboxes) {}
 
     private final Shared edge;
     private final Connection connection;
@@ -50,7 +56,7 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
 
     @Override
     public void authenticated(boolean sessionPresent, long sessionExpirySeconds) {
-        Optional<RefusedWill> denied = connection.will.taken().flatMap(this::authorize);
+        Optional<RefusedConnect> denied = connection.connect.will().flatMap(this::authorize);
         if (denied.isPresent()) {
             refuse(denied.get().metricTag(), denied.get().code(), denied.get().reason());
             return;
@@ -63,17 +69,17 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
                 new Identity(
                         edge.security().owner(user).orElse(null),
                         connection.acl().map(acl -> acl.digest(user)).orElse("")),
-                connection.will.taken().orElse(null),
+                connection.connect.will().orElse(null),
                 sessionPresent);
         edge.sessions().connect(this);
     }
 
     /** By another extension's permissions, which HiveMQ checks only for a will that it has itself. */
-    private Optional<RefusedWill> authorize(ClientWill will) {
+    private Optional<RefusedConnect> authorize(ClientWill will) {
         Publication publication = will.publication();
         return connection.mayPublish(publication.getTopic(), publication.getQos(), publication.getRetain())
                 ? Optional.empty()
-                : Optional.of(RefusedWill.of(PublishRules.notAuthorized(publication.getTopic(), will.entity())));
+                : Optional.of(RefusedConnect.of(PublishRules.notAuthorized(publication.getTopic(), will.entity())));
     }
 
     @Override
@@ -113,9 +119,12 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
 
     @Override
     public void accept(boolean sessionPresent, ReceivedPublishes received) {
+        var location = new ConnectionLocation(edge.runtime(), edge.subscriptions(), connection);
+        var unused = connection.contentFilters().update(edge.subscriptions().table());
         pipeline.accept(
                 sessionPresent,
-                new InboundPublishes(edge.runtime(), edge.security(), edge.publishing(), connection, received));
+                new InboundPublishes(
+                        edge.runtime(), edge.security(), edge.publishing(), connection, received, location));
     }
 
     @Override

@@ -29,7 +29,6 @@ import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -70,7 +69,15 @@ final class SubscribeInterceptor implements ClientInterceptor {
     private static final String PACKET_ID = "$hereabouts";
 
     private record Subscribe(
-            List<PendingFilter> filters, Iterator<PendingFilter> toAuthorize, Optional<NeighborhoodId> neighborhood) {}
+            List<PendingFilter> filters, Iterator<PendingFilter> toAuthorize, List<Subscription> wanted) {
+
+        Optional<NeighborhoodId> neighborhood() {
+            return wanted.stream()
+                    .map(Subscription::neighborhood)
+                    .filter(NeighborhoodId::hasMembers)
+                    .findFirst();
+        }
+    }
 
     private final EdgeRuntime runtime;
     private final Security security;
@@ -84,7 +91,8 @@ final class SubscribeInterceptor implements ClientInterceptor {
         this.security = security;
         this.subscriptions = subscriptions;
         this.statuses = statuses;
-        this.constraints = new ConstraintParser(runtime.config().mqtt().descriptors());
+        this.constraints = new ConstraintParser(
+                runtime.config().mqtt().descriptors(), runtime.config().names());
     }
 
     @Override
@@ -112,24 +120,26 @@ final class SubscribeInterceptor implements ClientInterceptor {
             this.connection = connection;
             this.rules = new SubscribeRules(
                     constraints,
+                    runtime.config().names(),
                     connection.client,
                     connection::maySubscribe,
-                    (filter, neighborhood) -> security.maySubscribe(connection.acl(), filter, neighborhood));
+                    (filter, neighborhood, geofence) ->
+                            security.maySubscribe(connection.acl(), filter, neighborhood, geofence));
         }
 
         @Override
         public void onInboundSubscribe(SubscribeInboundInput input, SubscribeInboundOutput output) {
             List<ModifiableSubscription> filters = output.getSubscribePacket().getSubscriptions();
             List<PendingFilter> pending = new ArrayList<>();
-            Optional<NeighborhoodId> neighborhood = Optional.empty();
+            List<Subscription> wanted = new ArrayList<>();
             try {
                 List<SubscribeRules.Decision> decisions = rules.decide(input.getSubscribePacket());
                 Set<TopicFilter> statusFilters = new HashSet<>();
                 for (int i = 0; i < filters.size(); i++) {
                     pending.add(begin(decisions.get(i), filters.get(i), statusFilters));
-                    if (decisions.get(i) instanceof SubscribeRules.Serve serve
-                            && serve.wanted().name().isPresent()) {
-                        neighborhood = Optional.of(serve.wanted().neighborhood());
+                    if (decisions.get(i) instanceof SubscribeRules.Serve serve) {
+                        wanted.add(serve.wanted());
+                        connection.contentFilters().requested(serve.wanted());
                     }
                 }
             } catch (RuntimeException e) {
@@ -137,7 +147,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
                 pending = Collections.nCopies(filters.size(), PendingFilter.decided(INTERNAL_ERROR));
             }
             int packetId = input.getSubscribePacket().getPacketId();
-            unanswered.put(packetId, new Subscribe(pending, pending.iterator(), neighborhood));
+            unanswered.put(packetId, new Subscribe(pending, pending.iterator(), wanted));
             ModifiableUserProperties properties = output.getSubscribePacket().getUserProperties();
             properties.removeName(PACKET_ID);
             properties.addUserProperty(PACKET_ID, String.valueOf(packetId));
@@ -153,8 +163,10 @@ final class SubscribeInterceptor implements ClientInterceptor {
                 return PendingFilter.decided(new Verdict(refused.code(), refused.text()));
             }
             if (decision instanceof SubscribeRules.Serve serve) {
-                if (serve.wanted().isHidden()) {
+                if (serve.wanted().isConstrained()) {
                     filter.setTopicFilter(serve.wanted().brokerFilter());
+                }
+                if (serve.wanted().isHidden()) {
                     filter.setRetainHandling(RetainHandling.DO_NOT_SEND);
                 }
                 return subscriptions.subscribe(serve.wanted(), connection.number, timeout());
@@ -219,7 +231,9 @@ final class SubscribeInterceptor implements ClientInterceptor {
                         i -> i < codes.size() && GRANTED.contains(codes.get(i)),
                         () -> {
                             describe(subscribe, held.getOutput().getSubackPacket());
-                            held.resume();
+                            var updated = connection.contentFilters().update(subscriptions.table());
+                            connection.contentFilters().answered(subscribe.wanted());
+                            var unused = updated.thenRun(held::resume);
                         });
             }
         }
@@ -241,7 +255,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     .ifPresent(neighborhood -> statuses.describe(neighborhood, (warning, entities) -> {
                         reasons.add(warning);
                         suback.getUserProperties()
-                                .addUserProperty(UserPropertyNames.ENTITIES, String.valueOf(entities));
+                                .addUserProperty(runtime.config().names().entities(), String.valueOf(entities));
                     }));
             String text = reasons.build()
                     .filter(reason -> !reason.isEmpty())

@@ -1,10 +1,13 @@
 package io.hereabouts.bridge.hivemq;
 
+import com.hivemq.extension.sdk.api.packets.general.UserProperties;
 import com.hivemq.extension.sdk.api.packets.subscribe.RetainHandling;
 import com.hivemq.extension.sdk.api.packets.subscribe.SubscribePacket;
+import io.hereabouts.bridge.runtime.TimeBudget;
 import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
@@ -40,19 +43,30 @@ final class SubscribeRules {
 
     /** Whether the security file grants the client a subscription; the neighborhood is empty for a plain one. */
     interface Granted {
-        boolean test(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood);
+        boolean test(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence);
     }
+
+    /** About what any SUBSCRIBE costs an edge; only what takes longer counts against the client. */
+    private static final long NANOS_PER_SUBSCRIBE = 5_000_000;
 
     private static final int MAX_TOPIC_FILTER_BYTES = 65_535;
     private static final int HIDING_BYTES = HiddenTopics.hide("", "", "").length();
 
     private final ConstraintParser constraints;
+    private final UserPropertyNames names;
+    private final TimeBudget budget = new TimeBudget(System.nanoTime());
     private final String client;
     private final Permitted permitted;
     private final Granted granted;
 
-    SubscribeRules(ConstraintParser constraints, String client, Permitted permitted, Granted granted) {
+    SubscribeRules(
+            ConstraintParser constraints,
+            UserPropertyNames names,
+            String client,
+            Permitted permitted,
+            Granted granted) {
         this.granted = granted;
+        this.names = names;
         this.constraints = constraints;
         this.client = client;
         this.permitted = permitted;
@@ -71,9 +85,9 @@ final class SubscribeRules {
                     "a topic filter of the packet is malformed")));
             return decisions;
         }
-        ConstraintParser.Result constraint = UserPropertySpelling.check(packet.getUserProperties())
+        ConstraintParser.Result constraint = UserPropertySpelling.check(packet.getUserProperties(), names)
                 .<ConstraintParser.Result>map(text -> new ConstraintParser.Invalid("misspelled_property", text))
-                .orElseGet(() -> constraints.parse(packet.getUserProperties()::getAllForName));
+                .orElseGet(() -> parse(packet.getUserProperties()));
         for (com.hivemq.extension.sdk.api.packets.subscribe.Subscription f : filters) {
             Subscription.Options options = new Subscription.Options(
                     f.getQos().getQosNumber(),
@@ -84,6 +98,21 @@ final class SubscribeRules {
             decisions.add(decide(f.getTopicFilter(), options, constraint));
         }
         return decisions;
+    }
+
+    private ConstraintParser.Result parse(UserProperties properties) {
+        long begin = System.nanoTime();
+        boolean isCharged = properties.getFirst(names.geofence()).isPresent()
+                || properties.getFirst(names.contentFilter()).isPresent();
+        if (isCharged && !budget.isAvailable(begin)) {
+            return new ConstraintParser.Invalid(
+                    "too_costly",
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the client's geofences and content filters take too long to read; try again later");
+        }
+        ConstraintParser.Result result = constraints.parse(properties::getAllForName);
+        budget.spend(isCharged ? System.nanoTime() - begin - NANOS_PER_SUBSCRIBE : 0);
+        return result;
     }
 
     private Decision decide(String filter, Subscription.Options options, ConstraintParser.Result constraint) {
@@ -99,7 +128,7 @@ final class SubscribeRules {
                             + HiddenTopics.STATUS + " without $share");
         }
         if (constraint instanceof ConstraintParser.Invalid invalid) {
-            return new Refuse(invalid.reason(), ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, invalid.text());
+            return new Refuse(invalid.reason(), invalid.code(), invalid.text());
         }
         int levels = inner.levels();
         if (levels > TopicFilter.MAX_LEVELS) {
@@ -116,27 +145,41 @@ final class SubscribeRules {
         }
         ConstraintParser.Valid valid = (ConstraintParser.Valid) constraint;
         Optional<NeighborhoodDescriptor> neighborhood = valid.descriptor();
-        if (!granted.test(inner, neighborhood)) {
+        Geofence geofence = valid.constraint().geofence();
+        if (shared && geofence instanceof Geofence.Around) {
+            return new Refuse(
+                    "shared_around",
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                    names.geofence() + ": AROUND follows one client, and cannot be shared");
+        }
+        if (!granted.test(inner, neighborhood, geofence != null)) {
             return new Refuse(
                     "not_authorized",
                     ReasonCode.NOT_AUTHORIZED,
                     "not authorized to subscribe to " + filter
-                            + (neighborhood.isPresent() ? " in this neighborhood" : " without a neighborhood"));
+                            + (neighborhood.isPresent()
+                                    ? " in this neighborhood"
+                                    : geofence == null ? " without a neighborhood" : "")
+                            + (geofence == null ? "" : " with a geofence"));
         }
         // HiveMQ grants a plain shared subscription no more than QoS 1
-        boolean isDowngraded = shared && valid.constraint().name().isEmpty();
+        boolean isDowngraded =
+                shared && (valid.constraint().id() == null || valid.constraint().isContentOnly());
         Subscription wanted = new Subscription(
                 client, inner, subscribed.share(), valid.constraint(), isDowngraded ? options.atMost(1) : options);
-        return wanted.isHidden() ? hidden(wanted) : new Serve(wanted);
+        return wanted.isConstrained() ? hidden(wanted) : new Serve(wanted);
     }
 
-    private static Decision hidden(Subscription wanted) {
+    private Decision hidden(Subscription wanted) {
         int bytes = wanted.filter().text().getBytes(StandardCharsets.UTF_8).length;
         if (bytes + HIDING_BYTES > MAX_TOPIC_FILTER_BYTES) {
             return new Refuse(
                     "long_topic_filter",
                     ReasonCode.TOPIC_FILTER_INVALID,
-                    "topic filter has " + bytes + " bytes, the limit with " + UserPropertyNames.DEFAULT.neighborhood()
+                    "topic filter has " + bytes + " bytes, the limit with "
+                            + (wanted.constraint().descriptor().isEmpty()
+                                    ? "a geofence or content filter"
+                                    : names.neighborhood())
                             + " is " + (MAX_TOPIC_FILTER_BYTES - HIDING_BYTES));
         }
         return new Serve(wanted);

@@ -10,6 +10,7 @@ import com.hivemq.extension.sdk.api.interceptor.unsubscribe.parameter.Unsubscrib
 import com.hivemq.extension.sdk.api.interceptor.unsubscribe.parameter.UnsubscribeInboundOutput;
 import com.hivemq.extension.sdk.api.packets.unsuback.UnsubackReasonCode;
 import com.hivemq.extension.sdk.api.packets.unsubscribe.UnsubscribePacket;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionService;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Handles UNSUBSCRIBE packets. HiveMQ gets the packet at once, so that nothing that is published later
@@ -40,17 +42,19 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
     /** What the UNSUBACK says. */
     private record Answer(List<UnsubackReasonCode> codes, Optional<String> reason) {}
 
+    private final EdgeRuntime runtime;
     private final HiveMqBroker broker;
     private final SubscriptionService subscriptions;
 
-    UnsubscribeInterceptor(HiveMqBroker broker, SubscriptionService subscriptions) {
+    UnsubscribeInterceptor(EdgeRuntime runtime, HiveMqBroker broker, SubscriptionService subscriptions) {
+        this.runtime = runtime;
         this.broker = broker;
         this.subscriptions = subscriptions;
     }
 
     @Override
     public void install(Connection connection, ClientContext context) {
-        OfConnection interceptor = new OfConnection(connection.client, connection.number);
+        OfConnection interceptor = new OfConnection(connection.client, connection.number, connection.contentFilters());
         context.addUnsubscribeInboundInterceptor(interceptor);
         context.addUnsubackOutboundInterceptor(interceptor);
     }
@@ -58,11 +62,13 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
     private final class OfConnection implements UnsubscribeInboundInterceptor, UnsubackOutboundInterceptor {
         private final String client;
         private final long connection;
+        private final ContentFilterInterceptor contentFilters;
 
         /** By packet id; each completes when the edge has removed the subscriptions. */
         private final Map<Integer, CompletableFuture<Answer>> answers = new HashMap<>();
 
-        OfConnection(String client, long connection) {
+        OfConnection(String client, long connection, ContentFilterInterceptor contentFilters) {
+            this.contentFilters = contentFilters;
             this.connection = connection;
             this.client = client;
         }
@@ -71,7 +77,8 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
         public void onInboundUnsubscribe(UnsubscribeInboundInput input, UnsubscribeInboundOutput output) {
             UnsubscribePacket packet = input.getUnsubscribePacket();
             List<String> filters = packet.getTopicFilters();
-            Optional<String> misspelled = UserPropertySpelling.check(packet.getUserProperties());
+            UserPropertyNames names = runtime.config().names();
+            Optional<String> misspelled = UserPropertySpelling.check(packet.getUserProperties(), names);
             if (misspelled.isPresent()) {
                 output.getUnsubscribePacket()
                         .setTopicFilters(IntStream.range(0, filters.size())
@@ -82,7 +89,9 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
                         CompletableFuture.completedFuture(new Answer(codes(filters, List.of()), misspelled)));
                 return;
             }
-            List<String> ids = packet.getUserProperties().getAllForName(UserPropertyNames.DEFAULT.neighborhoodId());
+            List<String> ids = Stream.of(names.neighborhoodId(), names.geofenceId())
+                    .flatMap(name -> packet.getUserProperties().getAllForName(name).stream())
+                    .toList();
             List<String> rewritten = rewrite(filters, ids);
             if (!rewritten.equals(filters)) {
                 output.getUnsubscribePacket().setTopicFilters(rewritten);
@@ -146,10 +155,11 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
 
         private CompletionStage<Void> removeHidden(List<Subscription> removed, List<String> inPacket) {
             return broker.unsubscribe(
-                    client,
-                    removed.stream()
-                            .filter(each -> !inPacket.contains(each.brokerFilter()))
-                            .toList());
+                            client,
+                            removed.stream()
+                                    .filter(each -> each.isHidden() && !inPacket.contains(each.brokerFilter()))
+                                    .toList())
+                    .thenComposeAsync(done -> contentFilters.update(subscriptions.table()), runtime.loop());
         }
     }
 }

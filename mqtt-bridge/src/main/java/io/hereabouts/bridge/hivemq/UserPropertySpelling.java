@@ -13,18 +13,24 @@ import java.util.Optional;
  */
 final class UserPropertySpelling {
 
-    private static final List<String> NAMES =
-            List.of(UserPropertyNames.DEFAULT.neighborhood(), UserPropertyNames.DEFAULT.neighborhoodId());
     private static final int MAX_EDITS = 2;
 
     private UserPropertySpelling() {}
 
     /** A reason string about the first misspelled name; empty if there is none. */
-    static Optional<String> check(UserProperties properties) {
+    static Optional<String> check(UserProperties properties, UserPropertyNames names) {
+        List<String> own = List.of(
+                names.neighborhood(),
+                names.neighborhoodId(),
+                names.geofence(),
+                names.geofenceId(),
+                names.contentFilter());
+        // with a prefix, the names without it are the site's own
+        String prefix = names.prefix();
         return properties.asList().stream()
                 .map(UserProperty::getName)
-                .filter(name -> !NAMES.contains(name))
-                .flatMap(name -> Spelling.nearest(name, NAMES, MAX_EDITS)
+                .filter(name -> name.startsWith(prefix) && !own.contains(name))
+                .flatMap(name -> Spelling.nearest(name, own, MAX_EDITS)
                         .map(meant -> "unknown user property " + name + ", expected " + meant)
                         .stream())
                 .findFirst();

@@ -126,10 +126,10 @@ final class StatusBoard {
     private void send(Subscription subscription) {
         Status status = known.get(subscription.neighborhood());
 
-        if (status == null || subscription.name().isEmpty()) {
+        if (status == null || !subscription.neighborhood().hasMembers()) {
             return;
         }
-        String id = subscription.name().get();
+        String id = subscription.name().orElseThrow();
         String topic = HiddenTopics.status(id);
         if (filtersOf(subscription.client()).anyMatch(filter -> filter.matches(topic))) {
             output.send(subscription.client(), topic, id, status.json());

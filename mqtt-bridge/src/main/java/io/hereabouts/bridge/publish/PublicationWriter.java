@@ -57,6 +57,11 @@ public final class PublicationWriter {
         this.qos0 = new BufferLimit(qos0Bytes);
     }
 
+    /** The producer of publications of QoS 0 and 1. */
+    public EdgeProducer producer() {
+        return producer;
+    }
+
     /** The generation that publications go to. */
     public Generation generation() {
         return target.generation;

@@ -37,6 +37,10 @@ public final class PublishRules {
         UNKNOWN_ENTITY,
         RETAINED_FULL,
         KAFKA_DOWN,
+        LOCATION,
+        GEOFENCE,
+        TOO_COSTLY,
+        NOT_ACTIVE,
         BUG
     }
 
@@ -141,13 +145,27 @@ public final class PublishRules {
 
     /** As {@link #checkBridged}, for a will. */
     public Optional<Refuse> checkBridgedWill(Facts facts) {
-        Refuse tooLarge = tooLarge(facts.payloadBytes(), facts.otherBytes(), "on a topic of bridge.topics");
-        if (tooLarge != null) {
-            return Optional.of(tooLarge);
-        }
-        return exceedsRetained(facts)
-                ? Optional.of(retainedFull("no more messages on topics of bridge.topics"))
-                : Optional.empty();
+        return checkSize(facts, "on a topic of bridge.topics", "on topics of bridge.topics");
+    }
+
+    /** Checks a message without entity that has a location or a geofence. */
+    public Optional<Refuse> checkLocated(Facts facts) {
+        return checkLocatedWill(facts)
+                .or(() -> kafkaDown.getAsBoolean() && facts.qos() != EXACTLY_ONCE
+                        ? Optional.of(kafkaDown())
+                        : Optional.empty());
+    }
+
+    /** As {@link #checkLocated}, for a will. */
+    public Optional<Refuse> checkLocatedWill(Facts facts) {
+        return checkSize(facts, "with a location or a geofence", "with a location or a geofence");
+    }
+
+    private Optional<Refuse> checkSize(Facts facts, String ofOne, String ofMany) {
+        return Optional.ofNullable(tooLarge(facts.payloadBytes(), facts.otherBytes(), ofOne))
+                .or(() -> exceedsRetained(facts)
+                        ? Optional.of(retainedFull("no more messages " + ofMany))
+                        : Optional.empty());
     }
 
     private boolean exceedsRetained(Facts facts) {

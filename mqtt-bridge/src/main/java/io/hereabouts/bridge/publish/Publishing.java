@@ -6,9 +6,9 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.DropReason;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -22,6 +22,11 @@ public final class Publishing {
 
         /** As {@link Publishing#write}. */
         CompletableFuture<Void> write(int qos, String key, Publication publication);
+
+        /**
+         * The broker retains, or clears, a message of its own on this topic name; completes when it has replaced ours.
+         */
+        CompletableFuture<Void> retainedByBroker(String topic, boolean clears);
     }
 
     /** As much as the producer buffers. */
@@ -49,7 +54,7 @@ public final class Publishing {
         this.writer = writer;
         this.retained = retained;
         this.rules = new PublishRules(
-                UserPropertyNames.DEFAULT.entity(),
+                runtime.config().names().entity(),
                 runtime.config().publish().maxPayload(),
                 known,
                 this::canRetain,
@@ -63,6 +68,13 @@ public final class Publishing {
     /** Whether messages without entity on this topic name go through Kafka. */
     public boolean isBridged(String topic) {
         return runtime.config().publish().bridged().matches(topic);
+    }
+
+    /** See {@link RetainedSink#retainedByBroker}; does not wait for a Kafka that is down, and never fails. */
+    public CompletableFuture<Void> retainedByBroker(String topic, boolean clears) {
+        return isKafkaDown()
+                ? CompletableFuture.completedFuture(null)
+                : retained.retainedByBroker(topic, clears).completeOnTimeout(null, 1, TimeUnit.SECONDS);
     }
 
     /** Whether Kafka is known not to answer. */

@@ -2,16 +2,17 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.RecordRef;
-import io.hereabouts.bridge.subscription.Constraint;
-import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
-import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A publication that is retained for its topic name and entity. Kept as bytes, which take the least memory. Immutable.
@@ -25,8 +26,11 @@ final class Retained {
     private final SourcePosition position;
     private final byte[] framed;
     private final RecordRef ref;
+    private final @Nullable Location location;
 
-    private Retained(RetainedKey key, SourcePosition position, byte[] framed, RecordRef ref) {
+    private Retained(
+            RetainedKey key, SourcePosition position, byte[] framed, RecordRef ref, @Nullable Location location) {
+        this.location = location;
         this.key = key;
         this.position = position;
         this.framed = framed;
@@ -36,13 +40,13 @@ final class Retained {
     /** What a record of {@code retained} says; its value is not to be changed afterwards. */
     public static Retained of(RetainedKey key, SourcePosition position, ConsumerRecord<byte[], byte[]> record)
             throws UndecodableException {
-        Publication publication = Message.of(key.entity(), Framing.decode(record.value(), Publication.class), 0)
-                .publication();
+        Message message = Message.of(key.entity(), Framing.decode(record.value(), Publication.class), 0);
+        Publication publication = message.publication();
         if (!publication.getTopic().equals(key.topic())) {
             throw new UndecodableException("the publication's topic name does not match its key");
         }
         TopicPartition log = new TopicPartition(record.topic(), record.partition());
-        return new Retained(key, position, record.value(), RecordRef.of(log, record, publication));
+        return new Retained(key, position, record.value(), RecordRef.of(log, record, publication), message.location());
     }
 
     /** Where its record is. */
@@ -59,19 +63,14 @@ final class Retained {
         return OVERHEAD_BYTES + 2L * (key.topic().length() + key.entity().length()) + framed;
     }
 
-    /** This as a constraint sees it; the publication is decoded only if the constraint asks for it. */
-    Constraint.Candidate candidate(Predicate<NeighborhoodId> entityIsIn) {
-        return new Constraint.Candidate() {
-            @Override
-            public Publication publication() {
-                return Retained.this.publication();
-            }
+    @Nullable
+    Location location() {
+        return location;
+    }
 
-            @Override
-            public boolean isIn(NeighborhoodId neighborhood) {
-                return entityIsIn.test(neighborhood);
-            }
-        };
+    /** False if the geofence, which may be null, cannot cover it. */
+    boolean mayBeIn(@Nullable Geofence geofence) {
+        return geofence == null || (location != null && (!(geofence instanceof Area area) || area.covers(location)));
     }
 
     public RetainedKey key() {
@@ -93,10 +92,10 @@ final class Retained {
         return framed;
     }
 
-    /** The publication. */
-    public Publication publication() {
+    /** Decodes it. */
+    public Message message() {
         try {
-            return Framing.decode(framed, Publication.class);
+            return Message.of(key.entity(), Framing.decode(framed, Publication.class), 0);
         } catch (UndecodableException e) {
             throw new IllegalStateException("could be decoded before", e);
         }

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Routed;
@@ -65,7 +64,7 @@ final class RetainedDeliveries {
      * @param afterSuback what comes live before the SUBACK counts as delivered, too
      */
     public void subscribed(Subscription subscription, @Nullable Subscription before, Executor afterSuback) {
-        boolean isNew = before == null || !before.neighborhood().equals(subscription.neighborhood());
+        boolean isNew = before == null || !before.constraint().demandsSame(subscription.constraint());
         int handling = subscription.options().retainHandling();
         boolean wants = handling == 0 || (handling == 1 && isNew);
         clock++;
@@ -124,14 +123,14 @@ final class RetainedDeliveries {
         Set<Subscription> to = new LinkedHashSet<>();
         for (Subscription requested : deliver.subscriptions()) {
             Subscription current = subscriptions.get(requested.key());
-            if (current != null && current.neighborhood().equals(requested.neighborhood())) {
+            if (current != null && current.constraint().demandsSame(requested.constraint())) {
                 to.add(current);
             }
         }
         deliver.neighborhoods()
-                .forEach((neighborhood, asOf) ->
-                        subscriptions.forEachMatching(neighborhood.handle(), key.topic(), subscription -> {
-                            if (subscription.constraint().matches(retained.candidate(neighborhood::equals))
+                .forEach((neighborhood, asOf) -> subscriptions.forEachCandidate(
+                        neighborhood.handle(), key.topic(), retained.location(), subscription -> {
+                            if (subscription.neighborhood().equals(neighborhood)
                                     && subscription.options().retainHandling() != NEVER
                                     && since(subscription) <= asOf) {
                                 to.add(subscription);
@@ -139,12 +138,16 @@ final class RetainedDeliveries {
                         }));
         to.removeIf(subscription -> live.reached(
                 key, retained.position(), subscription.neighborhood().handle(), since(subscription)));
+
+        // before it is decoded
+        to.removeIf(subscription -> !retained.mayBeIn(subscriptions.areaOf(subscription)));
         if (to.isEmpty()) {
             return;
         }
-        Message message = new Message(key.entity(), retained.publication(), 0);
+        Message message = retained.message();
         for (Subscription subscription : to) {
-            FanOut.retained(subscription, message.publication())
+            outboxes.fanOut()
+                    .retained(subscription, message)
                     .ifPresent(recipient -> outboxes.offer(recipient, retained.ref(), message, now));
         }
     }

@@ -93,12 +93,12 @@ final class RetainedFeed {
         Set<NeighborhoodId> all = new HashSet<>();
         for (Pending each : pending) {
             Subscription subscription = each.request().subscription();
-            if (each.request().retained() && !subscription.neighborhood().isEverywhere()) {
+            if (each.request().retained() && subscription.neighborhood().hasMembers()) {
                 all.add(subscription.neighborhood());
             }
         }
         for (Recent each : recent) {
-            if (!each.subscription().neighborhood().isEverywhere()) {
+            if (each.subscription().neighborhood().hasMembers()) {
                 all.add(each.subscription().neighborhood());
             }
         }
@@ -221,18 +221,19 @@ final class RetainedFeed {
         return next;
     }
 
+    /** The exact tests are for the edge's thread. */
     private boolean isFor(Subscription subscription, Retained retained) {
+        NeighborhoodId neighborhood = subscription.neighborhood();
         return subscription.topicFilter().matches(retained.key().topic())
-                && subscription
-                        .constraint()
-                        .matches(retained.candidate(neighborhood ->
-                                members.contains(neighborhood, retained.key().entity())));
+                && (!neighborhood.hasMembers()
+                        || members.contains(neighborhood, retained.key().entity()))
+                && retained.mayBeIn(subscription.constraint().geofence());
     }
 
     /** Goes through the entities that something is retained about, or through the neighborhood, whichever are fewer. */
     private void forEachOf(Subscription subscription, Consumer<Retained> each) {
         NeighborhoodId neighborhood = subscription.neighborhood();
-        boolean few = !neighborhood.isEverywhere() && members.count(neighborhood) < table.entityCount();
+        boolean few = neighborhood.hasMembers() && members.count(neighborhood) < table.entityCount();
         for (String entity : few ? members.of(neighborhood) : table.entities()) {
             for (Retained retained : table.ofEntity(entity)) {
                 if (isFor(subscription, retained)) {

@@ -6,7 +6,6 @@ import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
-import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
@@ -32,19 +31,15 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
     /** Returns when all that is retained has been read. */
     public RetainedPublications(
             EdgeRuntime runtime,
-            EdgeProducers producers,
             PublicationWriter publications,
+            BrokerRetained broker,
             Supplier<Generations> generations,
             Subscriptions subscriptions,
             Outboxes outboxes) {
         RetainedTable table = new RetainedTable(runtime.config().publish().retainedBytes());
         this.runtime = runtime;
         this.generations = generations;
-        this.writer = new RetainedWriter(
-                publications,
-                producers.publications(),
-                runtime.config().topics().retained(),
-                table);
+        this.writer = new RetainedWriter(publications, runtime.config().topics().retained(), table, broker);
         this.reader = RetainedReader.load(runtime, table, writer, generations);
         this.deliveries = new RetainedDeliveries(subscriptions.table(), table, outboxes, reader);
         runtime.every(EdgeRuntime.SWEEP, () -> deliveries.sweep(subscriptions.neighborhoods()));

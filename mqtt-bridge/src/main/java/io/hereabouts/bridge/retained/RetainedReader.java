@@ -4,6 +4,7 @@ import io.hereabouts.bridge.neighborhood.MembershipCache;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.kafka.TopicReader;
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class RetainedReader implements RetainedDeliveries.Requests {
         this.writer = writer;
         this.generations = generations;
         this.members = new MembershipCache(reader, runtime.config().topics(), generations, /* reportsEntries= */ true);
-        this.log = new RetainedLog(table, () -> runtime.metrics().ignored("undecodable"));
+        this.log = new RetainedLog(table, () -> runtime.metrics().ignored("undecodable"), writer::stored);
         this.feed = new RetainedFeed(
                 table,
                 members,
@@ -85,6 +86,13 @@ final class RetainedReader implements RetainedDeliveries.Requests {
 
     /** @param deliveries called on the edge's thread */
     void start(RoutingWatermark watermark, RetainedDeliveries deliveries) {
+        // what was loaded could not be compared with the broker's before that ran
+        runtime.afterStart(() -> table.entities().forEach(entity -> {
+            if (!Keys.isEntity(entity)) {
+                table.ofEntity(entity)
+                        .forEach(each -> writer.stored(each.key(), each.ref().appendedAt()));
+            }
+        }));
         runtime.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries)));
     }
 
@@ -146,7 +154,7 @@ final class RetainedReader implements RetainedDeliveries.Requests {
         if (!table.isEmpty()) {
             request.addAll(followed);
             request.addAll(feed.neighborhoods());
-            request.remove(NeighborhoodId.EVERYWHERE);
+            request.removeIf(neighborhood -> !neighborhood.hasMembers());
         }
         return request;
     }

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeProducer;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
@@ -29,15 +30,16 @@ final class RetainedWriter implements Publishing.RetainedSink {
     private final String topic;
     private final int partitions;
     private final RetainedTable table;
+    private final BrokerRetained broker;
 
     /**
-     * @param producer for what has to be written again
      * @param topic {@code retained}
      * @param table where memory is reserved for what is in flight
      */
-    RetainedWriter(PublicationWriter publications, EdgeProducer producer, String topic, RetainedTable table) {
+    RetainedWriter(PublicationWriter publications, String topic, RetainedTable table, BrokerRetained broker) {
+        this.broker = broker;
         this.publications = publications;
-        this.producer = producer;
+        this.producer = publications.producer();
         this.topic = topic;
         this.partitions = producer.partitionsOf(topic);
         this.table = table;
@@ -63,15 +65,44 @@ final class RetainedWriter implements Publishing.RetainedSink {
                                 new InvalidOffsetException("Kafka returned no offset for the publication"));
                         return;
                     }
-                    sender.send(record(key, at, clears ? null : publication), (offset, failure) -> {
-                        if (failure == null) {
-                            done.complete(null);
-                        } else {
-                            done.completeExceptionally(failure);
-                        }
-                    });
+                    sender.send(
+                            record(key, at, message.getEventTime(), clears ? null : publication), (offset, failure) -> {
+                                if (failure == null) {
+                                    done.complete(null);
+                                } else {
+                                    done.completeExceptionally(failure);
+                                }
+                            });
                 })
-                .whenComplete((ok, failure) -> table.reserve(-bytes));
+                .whenComplete((ok, failure) -> table.reserve(-bytes))
+                .thenCompose(stored -> Keys.isEntity(entity)
+                        ? CompletableFuture.<Void>completedStage(null)
+                        : broker.removeUpTo(key.topic(), message.getEventTime()).thenAccept(later -> {}));
+    }
+
+    @Override
+    public CompletableFuture<Void> retainedByBroker(String topicName, boolean clears) {
+        RetainedKey key = new RetainedKey(topicName, Keys.withoutEntity(topicName));
+        // one that is still on its way here is found older by #stored, but a clear leaves nothing to compare with
+        return clears || table.get(key) != null ? forget(key) : CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Some edge has retained or cleared a message without entity at this time: the later of it and the broker's stays.
+     */
+    void stored(RetainedKey key, long time) {
+        var unused = broker.removeUpTo(key.topic(), time)
+                .thenCompose(later ->
+                        later && table.get(key) != null ? forget(key) : CompletableFuture.completedFuture(null));
+    }
+
+    /** A tombstone without a position removes whatever there is. Never fails. */
+    private CompletableFuture<Void> forget(RetainedKey key) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        producer.send(
+                new ProducerRecord<>(topic, Partitions.partitionOf(key.bytes(), partitions), key.bytes(), null),
+                (offset, failure) -> done.complete(null));
+        return done;
     }
 
     /**
@@ -80,7 +111,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
      * @param publication null if nothing is retained
      */
     void rewrite(RetainedKey key, SourcePosition at, byte @Nullable [] publication) {
-        producer.send(record(key, at, publication), (offset, failure) -> {
+        producer.send(record(key, at, null, publication), (offset, failure) -> {
             if (failure != null) {
                 LOG.warn(
                         "Failed to reconcile {}; it holds a stale publication until an edge starts: {}",
@@ -90,8 +121,9 @@ final class RetainedWriter implements Publishing.RetainedSink {
         });
     }
 
-    private ProducerRecord<byte[], byte[]> record(RetainedKey key, SourcePosition at, byte @Nullable [] value) {
+    private ProducerRecord<byte[], byte[]> record(
+            RetainedKey key, SourcePosition at, @Nullable Long time, byte @Nullable [] value) {
         byte[] bytes = key.bytes();
-        return new ProducerRecord<>(topic, Partitions.partitionOf(bytes, partitions), null, bytes, value, at.headers());
+        return new ProducerRecord<>(topic, Partitions.partitionOf(bytes, partitions), time, bytes, value, at.headers());
     }
 }

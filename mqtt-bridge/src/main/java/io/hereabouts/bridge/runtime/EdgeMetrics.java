@@ -38,6 +38,8 @@ public final class EdgeMetrics {
     private final Counter[] published;
     private final Counter[] delivered;
     private final Timer[] latency;
+    private final Counter candidates;
+    private final Counter filterFailures;
 
     public EdgeMetrics(MeterRegistry registry) {
         this.registry = registry;
@@ -49,6 +51,8 @@ public final class EdgeMetrics {
                         .serviceLevelObjectives(BUCKETS)
                         .register(registry),
                 Timer[]::new);
+        this.candidates = registry.counter("hereabouts.edge.candidates");
+        this.filterFailures = registry.counter("hereabouts.edge.filter.failures");
         for (DropReason reason :
                 EnumSet.complementOf(EnumSet.of(DropReason.EDGE_GONE, DropReason.DELIVERY_TOO_LARGE))) {
             register("dropped", Tags.of("reason", reason.tag()), "qos", "0 1 2");
@@ -57,17 +61,19 @@ public final class EdgeMetrics {
                 "connect",
                 "will_second_entity will_bad_entity will_unknown_entity will_too_large will_retained_full"
                         + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
-                        + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug");
+                        + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug"
+                        + " location location_pinned will_location will_geofence");
         refusals("connection", "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header");
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized too_large unknown_entity retained_full kafka_down"
-                        + " dollar_topic bug");
+                        + " dollar_topic bug location geofence too_costly not_active");
         refusals(
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"
                         + " descriptor hidden_topic malformed_topic_filter not_authorized long_topic_filter"
-                        + " deep_topic_filter many_status_filters not_active resolver misspelled_property");
+                        + " deep_topic_filter many_status_filters not_active resolver misspelled_property"
+                        + " repeated_property geofence content_filter shared_around too_costly");
         register("ignored", "reason", "undecodable bug failed_batch fenced_owner no_subscription");
         register("leases.lost", "reason", "superseded expired");
         register("security.reloads", "outcome", "applied refused");
@@ -127,6 +133,16 @@ public final class EdgeMetrics {
     /** A retained publication that the broker writes to a client. */
     public void retainedDelivered(int qos) {
         count("hereabouts.edge.retained.delivered", "qos", String.valueOf(qos));
+    }
+
+    /** Subscriptions that a delivery was tested against. */
+    public void candidates(int subscriptions) {
+        candidates.increment(subscriptions);
+    }
+
+    /** A content filter has failed on a message, and counts as false. */
+    public void filterFailed() {
+        filterFailures.increment();
     }
 
     /** A message that goes no further. */

@@ -1,15 +1,25 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.bridge.location.ClientLocations;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Which clients are connected, and whose sessions are catching up. Owned by the edge's thread. */
+/** Which clients are connected, where they are, and whose sessions are catching up. Owned by the edge's thread. */
 public final class SessionTable {
 
     private final Map<String, Long> connections = new HashMap<>();
     private final Set<String> catchingUp = new HashSet<>();
+    private final ClientLocations locations;
+
+    public SessionTable(ClientLocations locations) {
+        this.locations = locations;
+    }
+
+    public ClientLocations locations() {
+        return locations;
+    }
 
     public boolean isConnected(String client) {
         return connections.containsKey(client);

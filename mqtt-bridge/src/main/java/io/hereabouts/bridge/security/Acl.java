@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.security;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.TopicFilter;
 import java.nio.charset.StandardCharsets;
@@ -26,20 +27,24 @@ public final class Acl {
         }
     }
 
-    record Subscribe(List<TopicFilter> topics, SubscribeScope within) {
+    /** @param geofences whether its subscriptions may have one: a small one reveals where a publisher is */
+    record Subscribe(List<TopicFilter> topics, SubscribeScope within, boolean geofences) {
         Subscribe {
             topics = List.copyOf(topics);
         }
 
         private String canonical() {
-            return Canonical.text("subscribe", Stream.of(text(topics), within.canonical()));
+            return Canonical.text(
+                    geofences ? "subscribe with geofences" : "subscribe", Stream.of(text(topics), within.canonical()));
         }
     }
 
     private final List<Publish> publishing;
     private final List<Subscribe> subscribing;
+    private final Optional<Location> pinned;
 
-    Acl(List<Publish> publishing, List<Subscribe> subscribing) {
+    Acl(List<Publish> publishing, List<Subscribe> subscribing, Optional<Location> pinned) {
+        this.pinned = pinned;
         this.publishing = List.copyOf(publishing);
         this.subscribing = List.copyOf(subscribing);
     }
@@ -65,11 +70,14 @@ public final class Acl {
      *
      * @param topicFilter without {@code $share/group/}
      * @param neighborhood empty for a plain subscription
+     * @param geofence whether it has one
      */
-    public boolean maySubscribe(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood) {
+    public boolean maySubscribe(
+            TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence) {
         for (Subscribe grant : subscribing) {
             if (grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter))
-                    && grant.within().covers(neighborhood)) {
+                    && grant.within().covers(neighborhood)
+                    && (grant.geofences() || !geofence)) {
                 return true;
             }
         }
@@ -86,7 +94,11 @@ public final class Acl {
         String text = Canonical.text(
                 "session",
                 Stream.of(
-                        Canonical.text("user", user.stream()),
+                        Canonical.text(
+                                "user"
+                                        + pinned.map(location -> " at " + location)
+                                                .orElse(""),
+                                user.stream()),
                         Canonical.text("publishing", publishing.stream().map(Publish::canonical)),
                         Canonical.text("subscribing", subscribing.stream().map(Subscribe::canonical))));
         try {
@@ -97,13 +109,21 @@ public final class Acl {
         }
     }
 
+    /** Where the security file says that the client is; it may not report a location then. */
+    public Optional<Location> pinned() {
+        return pinned;
+    }
+
     private static String text(List<TopicFilter> topics) {
         return Canonical.text("topics", topics.stream().map(TopicFilter::value));
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Acl that && publishing.equals(that.publishing) && subscribing.equals(that.subscribing);
+        return other instanceof Acl that
+                && publishing.equals(that.publishing)
+                && subscribing.equals(that.subscribing)
+                && pinned.equals(that.pinned);
     }
 
     @Override

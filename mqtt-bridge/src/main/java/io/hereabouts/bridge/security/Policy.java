@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.security;
 
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +27,11 @@ record Policy(
         boolean sameUser,
         Map<String, Role> roles) {
 
-    /** @param password empty for one that comes with a certificate only */
-    record User(Optional<PasswordHash> password, Set<String> roles) {
+    /**
+     * @param password empty for one that comes with a certificate only
+     * @param location at which its clients are pinned
+     */
+    record User(Optional<PasswordHash> password, Set<String> roles, Optional<Location> location) {
         User {
             roles = Set.copyOf(roles);
         }
@@ -48,7 +52,7 @@ record Policy(
                 subscribing.addAll(role.subscribing(identity));
             }
         });
-        return new Acl(publishing, subscribing);
+        return new Acl(publishing, subscribing, identity.user().map(users::get).flatMap(User::location));
     }
 
     boolean hasAny(Set<String> names) {

@@ -51,7 +51,11 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe) {
 
     /** @param everywhere whether it covers all subscriptions, plain ones included */
     record SubscribeGrant(
-            List<Template> topics, boolean everywhere, List<NeighborhoodId> neighborhoods, List<Category> categories) {
+            List<Template> topics,
+            boolean everywhere,
+            List<NeighborhoodId> neighborhoods,
+            List<Category> categories,
+            boolean geofences) {
 
         private Optional<Acl.Subscribe> of(Identity identity) {
             List<TopicFilter> filters = filters(topics, identity);
@@ -61,7 +65,8 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe) {
                             filters,
                             everywhere
                                     ? new SubscribeScope.Everywhere()
-                                    : new SubscribeScope.Some(neighborhoods, categories)));
+                                    : new SubscribeScope.Some(neighborhoods, categories),
+                            geofences));
         }
     }
 

@@ -82,7 +82,8 @@ public final class Security {
     }
 
     /** As {@link #mayPublish}, for a subscription; the neighborhood is empty for a plain one. */
-    public boolean maySubscribe(Optional<Acl> acl, TopicFilter filter, Optional<NeighborhoodDescriptor> neighborhood) {
-        return access.isEmpty() || (acl.isPresent() && acl.get().maySubscribe(filter, neighborhood));
+    public boolean maySubscribe(
+            Optional<Acl> acl, TopicFilter filter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence) {
+        return access.isEmpty() || (acl.isPresent() && acl.get().maySubscribe(filter, neighborhood, geofence));
     }
 }

@@ -7,10 +7,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.hereabouts.bridge.security.Policy.User;
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Template;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,7 +97,9 @@ final class SecurityFile {
     private static User user(Yaml written, Set<String> roles) {
         Optional<PasswordHash> password =
                 written.text("password").flatMap(text -> valid(written, "password", text, PasswordHash::parse));
-        return new User(password, onlyRoles(written, roles));
+        Optional<Location> location =
+                written.text("location").flatMap(text -> valid(written, "location", text, GeofenceCodec::readLocation));
+        return new User(password, onlyRoles(written, roles), location);
     }
 
     private static Set<String> onlyRoles(Yaml written, Set<String> known) {
@@ -154,7 +158,8 @@ final class SecurityFile {
                     topics(grant),
                     !grant.has("within"),
                     neighborhoodsOf.stream().map(NeighborhoodDescriptor::id).toList(),
-                    categories));
+                    categories,
+                    grant.flag("geofences")));
             grant.done();
         }
         written.done();

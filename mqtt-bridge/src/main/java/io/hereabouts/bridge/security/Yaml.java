@@ -73,6 +73,15 @@ final class Yaml {
         return Optional.of(found.asText());
     }
 
+    /** False if it is missing. */
+    boolean flag(String key) {
+        JsonNode found = get(key);
+        if (found != null && !found.isBoolean()) {
+            problem(key, "expected true or false");
+        }
+        return found != null && found.booleanValue();
+    }
+
     /** As {@link #text}; it is a problem if the value is missing. */
     String needed(String key) {
         if (!has(key)) {

@@ -6,8 +6,10 @@ import io.hereabouts.schemas.kafka.StoredClaim;
 import io.hereabouts.schemas.mqtt.DropReason;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * Reconciles the sessions that the broker has from an earlier run with the edge's, before the first client connects.
@@ -65,8 +67,11 @@ final class BrokerRecovery {
             return broker.endSession(client, moved).thenAccept(messages -> edge.metrics()
                     .dropped(moved ? DropReason.SESSION_MOVED : DropReason.SESSION_ENDED, 1, messages));
         }
+        Set<String> served = subscriptions.table().ofClient(client).stream()
+                .map(Subscription::brokerFilter)
+                .collect(Collectors.toSet());
         List<Subscription> unserved = found.plain().stream()
-                .filter(plain -> subscriptions.table().get(plain.key()) == null)
+                .filter(plain -> !served.contains(plain.brokerFilter()))
                 .toList();
         if (unserved.isEmpty() || secured) {
             return broker.unsubscribe(client, unserved);

@@ -54,7 +54,13 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
 
     SessionCoordinator(
             EdgeContext edge, Sessions.Features features, SessionLog log, Broker broker, BooleanSupplier kafkaDown) {
-        Wills wills = new Wills(features.wills(), edge.metrics(), this::changed);
+        Wills wills = new Wills(
+                will -> features.wills()
+                        .publish(will.at(features.table()
+                                .locations()
+                                .of(will.publication().getPublisher()))),
+                edge.metrics(),
+                this::changed);
         SessionEncoder encoder =
                 new SessionEncoder(features.subscriptions().table(), features.deliveries(), wills, edge.registry());
         this.edge = edge;
@@ -184,6 +190,12 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     @Override
     public boolean isCurrent(String client, long connection) {
         return features.table().isCurrent(client, connection);
+    }
+
+    @Override
+    public boolean isPersistent(String client) {
+        return session(client).filter(Session::isPersistent).isPresent()
+                || !states.wills.of(client).isEmpty();
     }
 
     @Override

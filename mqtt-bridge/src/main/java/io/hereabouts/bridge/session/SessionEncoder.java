@@ -2,12 +2,14 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.StoredOutbox;
+import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.SessionRegistry;
@@ -113,14 +115,22 @@ final class SessionEncoder {
         }
     }
 
-    private static SessionCursor cursor(OwnClaim own, @Nullable Session session, @Nullable StoredQueue queue) {
+    private SessionCursor cursor(OwnClaim own, @Nullable Session session, @Nullable StoredQueue queue) {
         boolean released = own.phase == OwnClaim.Phase.GONE;
+        LastLocation last = subscriptions.locations().last(own.client);
+        StoredLocation location = last == null ? null : last.toRecord();
         if (session == null) {
-            return new SessionCursor(0L, 0L, "", released, List.of(), null);
+            return new SessionCursor(0L, 0L, "", released, List.of(), location, null);
         }
         Long disconnectedAt = session.connection == null ? session.disconnectedAt : null;
         return new SessionCursor(
-                session.expirySeconds, disconnectedAt, session.aclDigest, released, session.received.toList(), queue);
+                session.expirySeconds,
+                disconnectedAt,
+                session.aclDigest,
+                released,
+                session.received.toList(),
+                location,
+                queue);
     }
 
     private static byte[] bytes(Object part) {

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outbox;
 import io.hereabouts.bridge.delivery.StoredOutbox;
+import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.runtime.SessionTable;
@@ -11,9 +12,11 @@ import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.ReceivedPublish;
 import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.StoredClaim;
@@ -22,6 +25,7 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,6 +84,11 @@ final class SessionStates {
         Outbox outbox = decode(stored, cursor.getQueue());
         boolean resumes =
                 resumable && outbox != null && !Session.isExpired(disconnectedAt, cursor.getExpiryInterval(), now);
+        // first, because wills are published there
+        StoredLocation location = cursor.getLocation();
+        if (location != null && Location.isValid(location.getLon(), location.getLat())) {
+            table.locations().put(own.client, LastLocation.of(location), now);
+        }
         for (ClientWill will : ClientWill.decode(stored)) {
             wills.restore(own.client, will, disconnectedAt, resumes ? cursor.getExpiryInterval() : 0, now);
         }
@@ -92,8 +101,9 @@ final class SessionStates {
             SubscriptionCodec.decode(stored).forEach(subscription -> subscriptions.restore(subscription, now));
             deliveries.resume(outbox);
             listeners.forEach(listener -> listener.restored(own.client));
-        } else if (outbox != null) {
-            deliveries.end(outbox);
+        } else {
+            table.locations().put(own.client, null, now);
+            Optional.ofNullable(outbox).ifPresent(deliveries::end);
         }
     }
 
@@ -208,6 +218,7 @@ final class SessionStates {
     private void remove(OwnClaim own) {
         own.session = null;
         subscriptions.removeClient(own.client);
+        table.locations().put(own.client, null, edge.now());
         listeners.forEach(listener -> listener.removed(own.client));
     }
 

@@ -52,7 +52,9 @@ final class Rerouter {
     CompletableFuture<Void> reroute(Interest tried, Message message, long offset, long now) {
         int qos = message.publication().getQos();
         reroutedAt = now;
-        if (message.hops() >= RerouteHeader.MAX_HOPS) {
+        // routers end the way of one with a geofence after the last edge of the group
+        boolean fenced = message.geofence() != null;
+        if (message.hops() >= (fenced ? Byte.MAX_VALUE : RerouteHeader.MAX_HOPS)) {
             metrics.dropped(DropReason.GROUP_GONE, qos);
             return CompletableFuture.completedFuture(null);
         }
@@ -73,7 +75,7 @@ final class Rerouter {
                         done.complete(null);
                     });
         };
-        if (message.hops() == 0) {
+        if (message.hops() == 0 || fenced) {
             send.run();
         } else {
             delayed.add(new Delayed(now + message.hops() * BACKOFF_MILLIS, count++, send));

@@ -11,7 +11,6 @@ import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
@@ -36,7 +35,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
     private static final long RECONNECT_MILLIS = 30_000;
 
     private final Subscriptions subscriptions;
-    private final SessionTable sessions;
+    private final FanOut fanOut;
     private final EdgeMetrics metrics;
     private final Rerouter rerouter;
     private final GroupFailovers failovers;
@@ -44,13 +43,13 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
 
     SharedSubscriptions(
             Subscriptions subscriptions,
-            SessionTable sessions,
+            FanOut fanOut,
             EdgeMetrics metrics,
             Rerouter rerouter,
             GroupFailovers failovers,
             long reconnectedAt) {
         this.subscriptions = subscriptions;
-        this.sessions = sessions;
+        this.fanOut = fanOut;
         this.metrics = metrics;
         this.rerouter = rerouter;
         this.failovers = failovers;
@@ -61,7 +60,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
     public static SharedSubscriptions start(
             EdgeRuntime runtime,
             Peers peers,
-            SessionTable sessions,
+            FanOut fanOut,
             SubscriptionStore store,
             PublicationWriter publications,
             DeliveryLog logs) {
@@ -73,7 +72,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
         runtime.beforeClose(new SharedDrain(runtime, store, rerouter)::await);
         return new SharedSubscriptions(
                 store.subscriptions(),
-                sessions,
+                fanOut,
                 runtime.metrics(),
                 rerouter,
                 failovers,
@@ -107,30 +106,30 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
     }
 
     private boolean isServedHere(long handle, Message message, long now) {
-        boolean stays = message.hops() > 0 || now < reconnectedAt;
-        return stays ? subscriptions.table().hasAny(handle) : hasConnectedMember(handle, message);
+        // one with a geofence visits each edge once, so a member that is offline has to do
+        boolean stays = message.hops() > 0 || now < reconnectedAt || message.geofence() != null;
+        return hasMember(handle, message, !stays);
     }
 
-    private boolean hasConnectedMember(long handle, Message message) {
-        boolean[] any = new boolean[1];
-        subscriptions
+    /** The geofence and content filter of a group hold for all its members, so they are no reason to reroute. */
+    private boolean hasMember(long handle, Message message, boolean connected) {
+        return subscriptions
                 .table()
-                .forEachMatching(
+                .anyMatch(
                         handle,
-                        message.publication().getTopic(),
-                        member -> any[0] |= sessions.isConnected(member.client()));
-        return any[0];
+                        member -> (!connected || fanOut.isConnected(member.client()))
+                                && fanOut.isInside(member.client(), message)
+                                && subscriptions.isAreaKnown(member));
     }
 
     @Override
     public CompletableFuture<Void> reassign(Recipient left, Message message, Consumer<Recipient> here, long now) {
         Group group = Objects.requireNonNull(left.group());
-        if (!hasConnectedMember(group.handle(), message)) {
+        if (!hasMember(group.handle(), message, message.geofence() == null)) {
             return rerouter.reroute(group.interestOf(subscriptions.edge()), message, Rerouter.NO_OFFSET, now);
         }
         metrics.rerouted("member");
-        FanOut.expand(subscriptions.table(), List.of(group.handle()), message, sessions::isConnected)
-                .forEach(here);
+        fanOut.expand(List.of(group.handle()), message).forEach(here);
         return CompletableFuture.completedFuture(null);
     }
 

@@ -1,13 +1,22 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.bridge.filter.ContentFilter;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the constraint from the user properties of a SUBSCRIBE; it holds for all its topic filters. Thread-safe. */
 public final class ConstraintParser {
@@ -22,44 +31,93 @@ public final class ConstraintParser {
      * @param reason tag of the counter
      * @param text reason string of the SUBACK
      */
-    public record Invalid(String reason, String text) implements Result {}
-
-    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+    public record Invalid(String reason, ReasonCode code, String text) implements Result {
+        public Invalid(String reason, String text) {
+            this(reason, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, text);
+        }
+    }
 
     private final DescriptorParser descriptors;
+    private final UserPropertyNames names;
 
-    public ConstraintParser(DescriptorLimits limits) {
+    public ConstraintParser(DescriptorLimits limits, UserPropertyNames names) {
         this.descriptors = new DescriptorParser(limits);
+        this.names = names;
     }
 
     /** @param properties the values of the user properties with a name, in order */
     public Result parse(Function<String, List<String>> properties) {
-        List<String> texts = properties.apply(NAMES.neighborhood());
-        List<String> ids = properties.apply(NAMES.neighborhoodId());
-        if (texts.isEmpty()) {
+        for (String name : List.of(names.neighborhood(), names.geofence(), names.contentFilter())) {
+            int count = properties.apply(name).size();
+            if (count > 1) {
+                return new Invalid(
+                        name.equals(names.neighborhood()) ? "second_neighborhood" : "repeated_property",
+                        name + ": expected one, found " + count);
+            }
+        }
+        List<String> geofenceIds = properties.apply(names.geofenceId());
+        List<String> ids = Stream.concat(properties.apply(names.neighborhoodId()).stream(), geofenceIds.stream())
+                .toList();
+        String idProperty = geofenceIds.isEmpty() ? names.neighborhoodId() : names.geofenceId();
+        if (ids.size() > 1) {
+            String both =
+                    geofenceIds.size() < ids.size() && !geofenceIds.isEmpty() ? " or " + names.neighborhoodId() : "";
+            return new Invalid("second_neighborhood_id", idProperty + both + ": expected one, found " + ids.size());
+        }
+        if (ids.contains("")) {
+            return new Invalid("empty_neighborhood_id", idProperty + ": is empty");
+        }
+        Function<String, Optional<String>> only =
+                name -> properties.apply(name).stream().findFirst();
+        if (Stream.of(names.neighborhood(), names.geofence(), names.contentFilter())
+                .map(only)
+                .allMatch(Optional::isEmpty)) {
             return ids.isEmpty()
                     ? new Valid(Constraint.NONE, Optional.empty())
                     : new Invalid(
-                            "no_neighborhood", NAMES.neighborhoodId() + ": given without " + NAMES.neighborhood());
+                            "no_neighborhood",
+                            idProperty + ": given without " + names.neighborhood() + ", " + names.geofence() + " or "
+                                    + names.contentFilter());
         }
-        if (texts.size() > 1) {
-            return new Invalid("second_neighborhood", NAMES.neighborhood() + ": expected one, found " + texts.size());
-        }
-        if (ids.size() > 1) {
-            return new Invalid(
-                    "second_neighborhood_id", NAMES.neighborhoodId() + ": expected one, found " + ids.size());
-        }
-        if (!ids.isEmpty() && ids.get(0).isEmpty()) {
-            return new Invalid("empty_neighborhood_id", NAMES.neighborhoodId() + ": is empty");
+        return parse(ids.isEmpty() ? null : new Constraint.Name(ids.get(0), !geofenceIds.isEmpty()), only);
+    }
+
+    private Result parse(Constraint.@Nullable Name id, Function<String, Optional<String>> property) {
+        Geofence geofence;
+        ContentFilter filter;
+        try {
+            geofence = property.apply(names.geofence())
+                    .map(GeofenceCodec::readSent)
+                    .orElse(null);
+        } catch (IllegalArgumentException e) {
+            return new Invalid("geofence", names.geofence() + ": " + e.getMessage());
         }
         try {
-            NeighborhoodDescriptor descriptor = descriptors.parse(texts.get(0));
-            String id = ids.isEmpty() ? descriptor.id().value() : ids.get(0);
+            filter = property.apply(names.contentFilter())
+                    .map(ContentFilter::compile)
+                    .orElse(null);
+        } catch (IllegalArgumentException e) {
+            return new Invalid("content_filter", names.contentFilter() + ": " + e.getMessage());
+        }
+        Optional<String> text = property.apply(names.neighborhood());
+        if (text.isEmpty()) {
+            return new Valid(Constraint.of(id, routing(geofence), "", geofence, filter), Optional.empty());
+        }
+        try {
+            NeighborhoodDescriptor descriptor = descriptors.parse(text.get());
             return new Valid(
-                    new Constraint.Neighborhood(id, descriptor.id(), descriptor.canonicalText()),
+                    Constraint.of(id, descriptor.id(), descriptor.canonicalText(), geofence, filter),
                     Optional.of(descriptor));
         } catch (InvalidDescriptorException e) {
-            return new Invalid("descriptor", NAMES.neighborhood() + ": " + e.getMessage());
+            return new Invalid("descriptor", names.neighborhood() + ": " + e.getMessage());
         }
+    }
+
+    /** One that follows is narrowed when its area is known, unless it is shared: all edges must mean one group. */
+    private static NeighborhoodId routing(@Nullable Geofence geofence) {
+        if (geofence == null) {
+            return NeighborhoodId.EVERYWHERE;
+        }
+        return (geofence instanceof Area area ? Region.of(area) : Region.EARTH).id();
     }
 }

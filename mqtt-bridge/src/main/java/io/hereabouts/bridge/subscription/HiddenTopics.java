@@ -35,6 +35,9 @@ public final class HiddenTopics {
     /** A topic filter on which nobody publishes; it marks a session of the broker that Kafka has, or had. */
     public static final String STORED = ROOT + "stored";
 
+    /** Another such; it marks a session of the broker whose plain topic filters include some with a content filter. */
+    public static final String FILTERED = ROOT + "filtered";
+
     private static final String NEIGHBORHOODS = ROOT + "n/";
 
     private HiddenTopics() {}

@@ -2,6 +2,9 @@ package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One topic filter of a SUBSCRIBE that is being activated. Made by {@link Subscriptions#begin}; owned by the same
@@ -30,19 +33,29 @@ final class PendingSubscription {
         DONE
     }
 
-    final Subscription wanted;
-    final Interest interest;
+    /** Its region is chosen when the area of its geofence is known. */
+    Subscription wanted;
+
+    /** The interests that it holds; it waits for the last. */
+    final List<Interest> interests = new ArrayList<>(1);
+
+    Interests.@Nullable Waiter waiter;
+
     final long deadline;
     final long timeout;
     final Outcome outcome;
     State state = State.REQUESTED;
 
-    PendingSubscription(Subscription wanted, Interest interest, long deadline, long timeout, Outcome outcome) {
+    PendingSubscription(Subscription wanted, long deadline, long timeout, Outcome outcome) {
         this.wanted = wanted;
-        this.interest = interest;
+
         this.deadline = deadline;
         this.timeout = timeout;
         this.outcome = outcome;
+    }
+
+    Interest awaited() {
+        return interests.get(interests.size() - 1);
     }
 
     /** Who subscribes. */

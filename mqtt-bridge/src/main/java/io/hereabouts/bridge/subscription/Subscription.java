@@ -1,5 +1,8 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
@@ -54,17 +57,22 @@ public record Subscription(
         return constraint.neighborhood();
     }
 
+    /** Whether it is not a plain MQTT subscription. Then its SUBACK means that it is active. */
+    public boolean isConstrained() {
+        return constraint.id() != null;
+    }
+
     /**
      * Whether the broker keeps it under a {@linkplain HiddenTopics hidden topic filter}, so that only the edge delivers
      * to it.
      */
     public boolean isHidden() {
-        return name().isPresent();
+        return isConstrained() && !constraint.isContentOnly();
     }
 
     /** False for a plain subscription to topics that begin with {@code $}: no publication is routed to it. */
     public boolean isRouted() {
-        return isHidden() || !topicFilter.value().startsWith("$");
+        return isConstrained() || !topicFilter.value().startsWith("$");
     }
 
     /** Whether it is shared: its client belongs to a group, of which one member gets what matches. */
@@ -83,7 +91,14 @@ public record Subscription(
      * @throws IllegalArgumentException if it is not shared
      */
     public Group group() {
-        return new Group(neighborhood(), filter());
+        return new Group(neighborhood(), new SubscribedFilter(groupName(), topicFilter));
+    }
+
+    /** Geofence and content filter are part of a group's identity. */
+    private ShareName groupName() {
+        return isShared() && !constraint.digest().isEmpty()
+                ? new ShareName(share.value() + "~" + constraint.digest())
+                : share;
     }
 
     /** The handle by which deliveries name it: that of its neighborhood, or of its group. */
@@ -94,18 +109,41 @@ public record Subscription(
     /** Whether both get the same deliveries, because they have the neighborhood, or the group, in common. */
     boolean isServedAs(Subscription other) {
         return neighborhood().equals(other.neighborhood())
-                && share.equals(other.share)
+                && groupName().equals(other.groupName())
                 && (!isShared() || topicFilter.equals(other.topicFilter));
     }
 
     /** The topic filter under which the broker keeps it. */
     public String brokerFilter() {
-        return name().map(name -> HiddenTopics.hide(client, share, name, topicFilter.value()))
-                .orElseGet(() -> filter().text());
+        return isHidden()
+                ? HiddenTopics.hide(client, share, name().orElseThrow(), topicFilter.value())
+                : new SubscribedFilter(groupName(), topicFilter).text();
     }
 
     /** What this edge asks of the resolver so that the subscription is served. */
     public Interest interest(EdgeId edge) {
-        return new Interest(neighborhood(), topicFilter, share, edge);
+        return new Interest(neighborhood(), topicFilter, groupName(), edge);
+    }
+
+    /** The interest by which this edge learns the area of its {@code ENTITY} geofence; nothing is routed for it. */
+    Optional<Interest> areaInterest(EdgeId edge) {
+        return constraint.geofence() instanceof Geofence.OfEntity entity
+                ? Optional.of(new Interest(entity.id(), HiddenTopics.ACCESS, edge))
+                : Optional.empty();
+    }
+
+    /** Whether its region changes with the area of its geofence. */
+    boolean changesRegion() {
+        return constraint.follows() && neighborhood().isRegion() && !isShared();
+    }
+
+    /** The same, routed by the region of this area; by none that has a location if it is null. */
+    Subscription routedFor(@Nullable Area area) {
+        return new Subscription(
+                client,
+                topicFilter,
+                share,
+                constraint.in((area == null ? Region.NOWHERE : Region.of(area)).id()),
+                options);
     }
 }

@@ -1,8 +1,10 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.StoredClaim;
 import io.hereabouts.schemas.record.Framing;
@@ -22,11 +24,17 @@ public final class SubscriptionCodec {
 
     public static byte[] encode(Subscription subscription) {
         Subscription.Options options = subscription.options();
+        Constraint constraint = subscription.constraint();
         return Framing.encode(new StoredSubscription(
                 subscription.filter().text(),
                 subscription.name().orElse(""),
                 subscription.neighborhood().value(),
-                subscription.constraint().canonicalText(),
+                constraint.descriptor(),
+                constraint.id() != null && constraint.id().isGeofenceId(),
+                constraint.geofence() == null ? "" : GeofenceCodec.write(constraint.geofence()),
+                constraint.contentFilter() == null
+                        ? ""
+                        : constraint.contentFilter().expression(),
                 options.qos(),
                 options.noLocal(),
                 options.retainAsPublished(),
@@ -46,10 +54,14 @@ public final class SubscriptionCodec {
             SubscribedFilter filter = SubscribedFilter.parse(stored.getTopicFilter());
             Constraint constraint = stored.getNeighborhoodId().isEmpty()
                     ? Constraint.NONE
-                    : new Constraint.Neighborhood(
-                            stored.getNeighborhoodId(),
+                    : Constraint.of(
+                            new Constraint.Name(stored.getNeighborhoodId(), stored.getIsGeofenceId()),
                             NeighborhoodId.of(stored.getNeighborhood()),
-                            stored.getDescriptor());
+                            stored.getDescriptor(),
+                            stored.getGeofence().isEmpty() ? null : GeofenceCodec.read(stored.getGeofence()),
+                            stored.getContentFilter().isEmpty()
+                                    ? null
+                                    : ContentFilter.compile(stored.getContentFilter()));
             Subscription.Options options = new Subscription.Options(
                     stored.getQos(),
                     stored.getNoLocal(),

@@ -1,20 +1,28 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.PendingFilter.Verdict;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Executes SUBSCRIBE and UNSUBSCRIBE on the edge's thread. Thread-safe; nothing blocks. */
+/** Executes SUBSCRIBE, UNSUBSCRIBE and moves on the edge's thread. Thread-safe, unless a method says otherwise; nothing
+ * blocks. */
 public final class SubscriptionService {
 
     /** How long the SUBACK of a plain subscription waits for resolver and routers. */
@@ -25,6 +33,9 @@ public final class SubscriptionService {
         /** Whether this is the number of the client's present connection. */
         boolean isCurrent(String client, long connection);
 
+        /** Whether anything of the client's session outlives its connection, be it only a will. */
+        boolean isPersistent(String client);
+
         /** Completes when Kafka has the client's session as it is now, or does not answer in time. */
         CompletableFuture<Void> store(String client);
     }
@@ -34,6 +45,13 @@ public final class SubscriptionService {
     private final Subscriptions subscriptions;
     private final Storage sessions;
     private final List<SubscriptionListener> listeners;
+    private final RegionChanges regions;
+
+    /** What the SUBSCRIBE that is being acknowledged has to wait for. */
+    private final List<CompletableFuture<Void>> beforeSuback = new ArrayList<>();
+
+    /** The clients whose locations have changed since their sessions were last stored for that. */
+    private final Set<String> moved = new HashSet<>();
 
     public SubscriptionService(
             EdgeRuntime runtime,
@@ -46,6 +64,70 @@ public final class SubscriptionService {
         this.kafkaDown = kafkaDown;
         this.subscriptions = subscriptions;
         this.listeners = List.copyOf(listeners);
+        // before the publisher's acknowledgement times out
+        this.regions = new RegionChanges(
+                subscriptions,
+                sessions,
+                runtime.loop(),
+                runtime.clock(),
+                runtime.config().timing().publishTimeout().dividedBy(2));
+        runtime.every(
+                EdgeRuntime.TICK,
+                () -> subscriptions.table().locations().expire(runtime.now()).forEach(subscriptions.table()::moved));
+        runtime.every(Peers.ROUND, this::storeLocations);
+        runtime.beforeClose(() -> runtime.loop().execute(this::storeLocations));
+        runtime.every(EdgeRuntime.SWEEP, regions::retry);
+        runtime.every(EdgeRuntime.SWEEP, () -> subscriptions.table().retainAreas(entity -> subscriptions
+                .entityOf(new Geofence.OfEntity(entity).id())
+                .isPresent()));
+        runtime.sampledGauge("hereabouts.edge.located", subscriptions.table().locations()::size);
+        runtime.sampledGauge("hereabouts.edge.constraint.bytes", subscriptions.table()::constraintBytes);
+    }
+
+    /** What the edge serves. For the edge's thread. */
+    public SubscriptionTable table() {
+        return subscriptions.table();
+    }
+
+    /**
+     * Sets the location of a client; it is stored with its session within a second. For the edge's thread.
+     *
+     * @param location null clears it
+     * @param durable whether to store it at once, and wait for that
+     * @return completes when the client's {@code AROUND} geofences are active there; fails if that takes too long
+     */
+    public CompletableFuture<Void> move(
+            String client, long connection, @Nullable LastLocation location, boolean durable) {
+        if (!sessions.isCurrent(client, connection)) {
+            return CompletableFuture.failedFuture(new CancellationException("the client is gone"));
+        }
+        subscriptions.table().locations().put(client, location, runtime.now());
+        moved.add(client);
+        CompletableFuture<Void> active = regions.follow(subscriptions.table().moved(client));
+        return durable && sessions.isPersistent(client)
+                ? CompletableFuture.allOf(active, sessions.store(client))
+                : active;
+    }
+
+    private void storeLocations() {
+        for (String client : moved) {
+            if (sessions.isPersistent(client)) {
+                var unused = sessions.store(client);
+            }
+        }
+        moved.clear();
+    }
+
+    /**
+     * A resolver has sent the area of an {@code ENTITY} geofence, if the neighborhood stands for one. For the edge's
+     * thread, before the request is answered.
+     *
+     * @param area null if the entity is gone or no area
+     */
+    public void resolved(NeighborhoodId neighborhood, @Nullable Area area) {
+        subscriptions.entityOf(neighborhood).ifPresent(entity -> {
+            var unused = regions.follow(subscriptions.table().changed(entity, area));
+        });
     }
 
     /**
@@ -63,7 +145,7 @@ public final class SubscriptionService {
         runtime.loop().execute(() -> {
             if (sessions.isCurrent(wanted.client(), connection)) {
                 boolean waitsLong =
-                        wanted.isHidden() || (plainMillis > 0 && subscriptions.isCatchingUp(wanted.client()));
+                        wanted.isConstrained() || (plainMillis > 0 && subscriptions.isCatchingUp(wanted.client()));
                 long millis = waitsLong ? timeout.toMillis() : plainMillis;
                 pending.set(subscriptions.begin(wanted, runtime.now(), millis, completing(verdict)));
             } else {
@@ -99,10 +181,17 @@ public final class SubscriptionService {
         }
         List<Runnable> afterSuback = new ArrayList<>();
         if (subscriptions.commit(pending)) {
+            // its area may have changed meanwhile
+            if (wanted.changesRegion()) {
+                beforeSuback.add(regions.follow(List.of(wanted)));
+            }
             listeners.forEach(listener -> listener.subscribed(wanted, replaced, afterSuback::add));
         }
         return () -> {
-            if (wanted.equals(subscriptions.table().get(wanted.key()))) {
+            Subscription served = subscriptions.table().get(wanted.key());
+            if (served != null
+                    && served.options().equals(wanted.options())
+                    && served.constraint().demandsSame(wanted.constraint())) {
                 afterSuback.forEach(Runnable::run);
             }
         };
@@ -121,7 +210,11 @@ public final class SubscriptionService {
                 boolean granted = stored.test(i);
                 filters.get(i).finish().ifPresent(finish -> notifications.add(finish.apply(granted)));
             }
-            var unused = sessions.store(client).thenRun(() -> {
+            beforeSuback.add(sessions.store(client));
+            var ready = CompletableFuture.allOf(beforeSuback.toArray(CompletableFuture<?>[]::new));
+            beforeSuback.clear();
+            // a change of region that has failed is retried
+            var unused = ready.whenComplete((done, failure) -> {
                 sendSuback.run();
                 notifications.forEach(Runnable::run);
                 listeners.forEach(SubscriptionListener::acknowledged);

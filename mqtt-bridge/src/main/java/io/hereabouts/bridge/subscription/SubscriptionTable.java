@@ -1,27 +1,32 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import io.hereabouts.model.topic.TopicFilter;
-import java.util.ArrayList;
+import io.hereabouts.model.topic.TopicTree;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The active subscriptions of this edge, by client and by what a delivery names: neighborhood handle and topic. Finding
- * the matching ones costs a comparison for each distinct topic filter of the handle; what was found for a topic is
- * remembered until the handle's topic filters change. Owned by one thread.
+ * The active subscriptions of this edge, by client and by what a delivery names: handle, topic name and location. It
+ * also has the present areas of their geofences. Finding the candidates for a delivery takes time in proportion to
+ * their number. Owned by one thread.
  */
 public final class SubscriptionTable {
-
-    private static final int REMEMBERED_TOPICS = 4_096;
 
     private final Map<String, Map<Subscription.Key, Subscription>> byClient = new HashMap<>();
     private final Map<Long, OfHandle> byHandle = new HashMap<>();
@@ -29,14 +34,27 @@ public final class SubscriptionTable {
     private final Map<NeighborhoodId, Set<Subscription>> shared = new HashMap<>();
 
     private final Map<String, Set<Subscription>> unrouted = new HashMap<>();
+
+    /** Those whose geofence follows their client, and those whose geofence follows an entity. */
+    private final Map<String, Set<Subscription>> around = new HashMap<>();
+
+    private final Map<EntityId, Set<Subscription>> ofEntity = new HashMap<>();
+    private final Map<EntityId, Area> entityAreas = new HashMap<>();
+
+    /** By client, the memory of its geofences and content filters. */
+    private final Map<String, Long> bytesOf = new HashMap<>();
+
+    private final ClientLocations locations;
     private final ToLongFunction<Subscription> handles;
+    private long bytes;
     private int size;
 
-    public SubscriptionTable() {
-        this(Subscription::handle);
+    public SubscriptionTable(ClientLocations locations) {
+        this(locations, Subscription::handle);
     }
 
-    SubscriptionTable(ToLongFunction<Subscription> handles) {
+    SubscriptionTable(ClientLocations locations, ToLongFunction<Subscription> handles) {
+        this.locations = locations;
         this.handles = handles;
     }
 
@@ -56,7 +74,15 @@ public final class SubscriptionTable {
             return previous;
         }
         byHandle.computeIfAbsent(handles.applyAsLong(subscription), h -> new OfHandle())
-                .add(subscription);
+                .add(subscription, areaOf(subscription));
+        account(subscription, 1);
+        Geofence geofence = subscription.constraint().geofence();
+        if (geofence instanceof Geofence.Around) {
+            around.computeIfAbsent(subscription.client(), client -> new HashSet<>(2))
+                    .add(subscription);
+        } else if (geofence instanceof Geofence.OfEntity of) {
+            ofEntity.computeIfAbsent(of.entity(), entity -> new HashSet<>(2)).add(subscription);
+        }
         if (subscription.isShared()) {
             shared.computeIfAbsent(subscription.neighborhood(), n -> new LinkedHashSet<>())
                     .add(subscription);
@@ -106,15 +132,87 @@ public final class SubscriptionTable {
 
     /**
      * Visits every subscription to the neighborhood or of the group with this handle whose topic filter matches the
-     * topic name.
+     * topic name, unless it has a geofence that is far from the location.
      */
-    public void forEachMatching(long handle, String topic, Consumer<Subscription> each) {
+    public void forEachCandidate(long handle, String topic, @Nullable Location location, Consumer<Subscription> each) {
         OfHandle ofHandle = byHandle.get(handle);
-        if (ofHandle == null) {
-            return;
+        if (ofHandle != null) {
+            ofHandle.byFilter.forEachMatching(topic, same -> same.forEachCandidate(location, each));
         }
-        for (Collection<Subscription> subscriptions : ofHandle.matching(topic)) {
-            subscriptions.forEach(each);
+    }
+
+    /** Whether one of the subscriptions with this handle passes the test. */
+    public boolean anyMatch(long handle, Predicate<Subscription> test) {
+        OfHandle ofHandle = byHandle.get(handle);
+        return ofHandle != null && ofHandle.all.stream().anyMatch(test);
+    }
+
+    /** How many of the {@linkplain #forEachCandidate candidates} have no geofence. */
+    public int countUnfenced(long handle, String topic) {
+        int[] count = {0};
+        OfHandle ofHandle = byHandle.get(handle);
+        if (ofHandle != null) {
+            ofHandle.byFilter.forEachMatching(topic, same -> count[0] += same.unfenced());
+        }
+        return count[0];
+    }
+
+    /** Where the clients are. After a change there, {@link #moved} has to be called. */
+    public ClientLocations locations() {
+        return locations;
+    }
+
+    /** The present area of its geofence; null if it has no geofence, or that has nothing to follow. */
+    public @Nullable Area areaOf(Subscription subscription) {
+        Geofence geofence = subscription.constraint().geofence();
+        if (geofence instanceof Geofence.Around circle) {
+            Location location = locations.of(subscription.client());
+            return location == null ? null : circle.at(location);
+        }
+        return geofence instanceof Geofence.OfEntity of ? entityAreas.get(of.entity()) : (Area) geofence;
+    }
+
+    /** The client's location has changed; returns the subscriptions that have followed it. */
+    public List<Subscription> moved(String client) {
+        return reindex(around.getOrDefault(client, Set.of()));
+    }
+
+    /** The entity has another area, or none; returns the subscriptions that have followed it. */
+    List<Subscription> changed(EntityId entity, @Nullable Area area) {
+        Area before = area == null ? entityAreas.remove(entity) : entityAreas.put(entity, area);
+        bytes += Constraint.bytes(area) - Constraint.bytes(before);
+        return reindex(ofEntity.getOrDefault(entity, Set.of()));
+    }
+
+    private List<Subscription> reindex(Set<Subscription> followers) {
+        for (Subscription each : followers) {
+            OfHandle ofHandle = Objects.requireNonNull(byHandle.get(handles.applyAsLong(each)));
+            ofHandle.unindex(each);
+            ofHandle.index(each, areaOf(each));
+        }
+        return List.copyOf(followers);
+    }
+
+    /** Forgets the areas of entities that nobody follows any more. */
+    void retainAreas(Predicate<EntityId> wanted) {
+        entityAreas.keySet().stream().filter(wanted.negate()).toList().forEach(entity -> changed(entity, null));
+    }
+
+    /** About how much memory the geofences and content filters of all clients take. */
+    long constraintBytes() {
+        return bytes;
+    }
+
+    /** The same for one client; 0 if it has none. */
+    public long constraintBytes(String client) {
+        return bytesOf.getOrDefault(client, 0L);
+    }
+
+    private void account(Subscription subscription, int sign) {
+        long delta = sign * subscription.constraint().bytes();
+        if (delta != 0) {
+            bytes += delta;
+            bytesOf.merge(subscription.client(), delta, (a, b) -> a + b == 0 ? null : a + b);
         }
     }
 
@@ -123,8 +221,7 @@ public final class SubscriptionTable {
         shared.getOrDefault(neighborhood, Set.of()).forEach(each);
         OfHandle ofHandle = byHandle.get(neighborhood.handle());
         if (ofHandle != null) {
-            ofHandle.byFilter.values().stream()
-                    .flatMap(subscriptions -> subscriptions.values().stream())
+            ofHandle.all.stream()
                     .filter(subscription -> subscription.neighborhood().equals(neighborhood))
                     .forEach(each);
         }
@@ -145,66 +242,59 @@ public final class SubscriptionTable {
     }
 
     private void unlink(Subscription subscription) {
-        unrouted.computeIfPresent(subscription.client(), (client, all) -> {
-            all.remove(subscription);
-            return all.isEmpty() ? null : all;
-        });
-        long handle = handles.applyAsLong(subscription);
-        shared.computeIfPresent(subscription.neighborhood(), (n, all) -> {
-            all.remove(subscription);
-            return all.isEmpty() ? null : all;
-        });
-        OfHandle ofHandle = byHandle.get(handle);
-        if (ofHandle != null && ofHandle.remove(subscription)) {
-            byHandle.remove(handle);
+        if (!subscription.isRouted()) {
+            remove(unrouted, subscription.client(), subscription);
+            return;
         }
+        account(subscription, -1);
+        remove(shared, subscription.neighborhood(), subscription);
+        remove(around, subscription.client(), subscription);
+        if (subscription.constraint().geofence() instanceof Geofence.OfEntity of) {
+            remove(ofEntity, of.entity(), subscription);
+        }
+        byHandle.computeIfPresent(
+                handles.applyAsLong(subscription), (handle, same) -> same.remove(subscription) ? null : same);
+    }
+
+    private static <K> void remove(Map<K, Set<Subscription>> from, K key, Subscription subscription) {
+        from.computeIfPresent(key, (same, all) -> all.remove(subscription) && all.isEmpty() ? null : all);
     }
 
     private static final class OfHandle {
-        private final Map<TopicFilter, Map<Subscription.Key, Subscription>> byFilter = new HashMap<>();
-        private final Map<String, List<Collection<Subscription>>> matching = new HashMap<>();
+        private final Set<Subscription> all = new LinkedHashSet<>(2);
+        private final TopicTree<OfTopicFilter> byFilter = new TopicTree<>();
 
-        void add(Subscription subscription) {
-            byFilter.computeIfAbsent(subscription.topicFilter(), f -> {
-                        matching.clear();
-                        return new LinkedHashMap<>();
-                    })
-                    .put(subscription.key(), subscription);
+        void add(Subscription subscription, @Nullable Area area) {
+            all.add(subscription);
+            index(subscription, area);
         }
 
         /** True if nothing is left. */
         boolean remove(Subscription subscription) {
-            Map<Subscription.Key, Subscription> ofFilter = byFilter.get(subscription.topicFilter());
-            if (ofFilter != null) {
-                ofFilter.remove(subscription.key());
-                if (ofFilter.isEmpty()) {
+            all.remove(subscription);
+            unindex(subscription);
+            return all.isEmpty();
+        }
+
+        void index(Subscription subscription, @Nullable Area area) {
+            if (area != null || subscription.constraint().geofence() == null) {
+                byFilter.computeIfAbsent(subscription.topicFilter(), OfTopicFilter::new)
+                        .add(subscription, area);
+            }
+        }
+
+        void unindex(Subscription subscription) {
+            OfTopicFilter same = byFilter.get(subscription.topicFilter());
+            if (same != null) {
+                same.remove(subscription.key());
+                if (same.isEmpty()) {
                     byFilter.remove(subscription.topicFilter());
-                    matching.clear();
                 }
             }
-            return byFilter.isEmpty();
         }
 
         Subscription any() {
-            return byFilter.values().iterator().next().values().iterator().next();
-        }
-
-        List<Collection<Subscription>> matching(String topic) {
-            List<Collection<Subscription>> known = matching.get(topic);
-            if (known != null) {
-                return known;
-            }
-            List<Collection<Subscription>> found = new ArrayList<>();
-            byFilter.forEach((filter, subscriptions) -> {
-                if (filter.matches(topic)) {
-                    found.add(subscriptions.values());
-                }
-            });
-            if (matching.size() >= REMEMBERED_TOPICS) {
-                matching.clear();
-            }
-            matching.put(topic, found);
-            return found;
+            return all.iterator().next();
         }
     }
 }

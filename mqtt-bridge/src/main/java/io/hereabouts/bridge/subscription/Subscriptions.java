@@ -3,6 +3,8 @@ package io.hereabouts.bridge.subscription;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Interests.Position;
 import io.hereabouts.bridge.subscription.PendingSubscription.State;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
@@ -11,10 +13,13 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -39,16 +44,27 @@ public final class Subscriptions {
         void withdraw(Interest interest);
     }
 
+    /** Memory for the geofences and content filters of one client, and of all. */
+    private static final long MAX_CLIENT_BYTES = 32L << 20;
+
+    private static final long MAX_BYTES = 256L << 20;
+    private static final String EDGE_FULL =
+            "the edge's geofences and content filters would take more than " + (MAX_BYTES >> 20) + " MiB";
+
     private final EdgeId edge;
     private final SessionTable sessions;
 
     /** Visible to tests. */
     final AppliedPositions applied = new AppliedPositions();
 
+    /** Subscriptions whose region may not hold their area, while nobody is changing it. */
+    final Set<Subscription.Key> misrouted = new HashSet<>();
+
     private final Interests interests;
-    private final SubscriptionTable table = new SubscriptionTable();
+    private final SubscriptionTable table;
     private final RecentGroups groups = new RecentGroups();
-    private final Map<PendingSubscription, Interests.Waiter> pending = new LinkedHashMap<>();
+    private final Set<PendingSubscription> pending = new LinkedHashSet<>();
+    private final Map<String, Long> pendingBytes = new HashMap<>();
     private final Set<Interest> held = new LinkedHashSet<>();
 
     /**
@@ -66,6 +82,7 @@ public final class Subscriptions {
 
         this.edge = edge;
         this.sessions = sessions;
+        this.table = new SubscriptionTable(sessions.locations());
 
         this.interests = new Interests(requests, applied, generations, retryMillis, firstRequestId);
     }
@@ -79,42 +96,94 @@ public final class Subscriptions {
     public PendingSubscription begin(
             Subscription wanted, long now, long timeoutMillis, PendingSubscription.Outcome outcome) {
         PendingSubscription pendingSubscription =
-                new PendingSubscription(wanted, wanted.interest(edge), now + timeoutMillis, timeoutMillis, outcome);
+                new PendingSubscription(wanted, now + timeoutMillis, timeoutMillis, outcome);
+        Optional<String> full = exceededLimit(wanted);
+        pending.add(pendingSubscription);
+        pendingBytes.merge(wanted.client(), wanted.constraint().bytes(), Long::sum);
+        if (!wanted.isRouted()) {
+            ready(pendingSubscription, "");
+        } else if (full.isPresent()) {
+            refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, full.get());
+        } else if (wanted.constraint().geofence() instanceof Geofence.OfEntity fence) {
+            await(pendingSubscription, wanted.areaInterest(edge).orElseThrow(), fence.canonicalText(), now, () -> {
+                if (table.areaOf(wanted) == null) {
+                    refuse(
+                            pendingSubscription,
+                            ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                            "geofence: entity '" + fence.entity() + "' is unknown or not an area");
+                } else if (table.constraintBytes() > MAX_BYTES) {
+                    refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, EDGE_FULL);
+                } else {
+                    route(pendingSubscription, now);
+                }
+            });
+        } else {
+            route(pendingSubscription, now);
+            if (timeoutMillis == 0 && !wanted.isConstrained()) {
+                grantInactive(pendingSubscription, "Kafka does not answer");
+            }
+        }
+        return pendingSubscription;
+    }
+
+    private Optional<String> exceededLimit(Subscription wanted) {
+        Subscription replaced = table.get(wanted.key());
+        long more = wanted.constraint().bytes()
+                - (replaced == null ? 0 : replaced.constraint().bytes());
+        if (more <= 0) {
+            return Optional.empty();
+        }
+        // the topic filters of one SUBSCRIBE are pending together
+        long own = more + table.constraintBytes(wanted.client()) + pendingBytes.getOrDefault(wanted.client(), 0L);
+        if (own > MAX_CLIENT_BYTES) {
+            return Optional.of("the client's geofences and content filters would take more than "
+                    + (MAX_CLIENT_BYTES >> 20) + " MiB");
+        }
+        return table.constraintBytes() + more > MAX_BYTES ? Optional.of(EDGE_FULL) : Optional.empty();
+    }
+
+    /** Asks for the interest by which publications come. */
+    private void route(PendingSubscription pendingSubscription, long now) {
+        if (pendingSubscription.wanted.changesRegion()) {
+            pendingSubscription.wanted = pendingSubscription.wanted.routedFor(table.areaOf(pendingSubscription.wanted));
+        }
+        Subscription wanted = pendingSubscription.wanted;
+        if (isAmbiguous(wanted)) {
+            refuse(
+                    pendingSubscription,
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "deliveries could not be distinguished from those for another subscription");
+            return;
+        }
+        rememberGroup(wanted);
+        await(
+                pendingSubscription,
+                wanted.interest(edge),
+                wanted.constraint().descriptor(),
+                now,
+                () -> activated(pendingSubscription));
+    }
+
+    private void await(
+            PendingSubscription pendingSubscription, Interest interest, String descriptor, long now, Runnable then) {
         Interests.Waiter waiter = new Interests.Waiter() {
             @Override
             public void active() {
-                activated(pendingSubscription);
+                then.run();
             }
 
             @Override
             public void refused(ReasonCode reasonCode, String reason) {
-                if (wanted.isHidden()) {
+                if (pendingSubscription.wanted.isConstrained()) {
                     refuse(pendingSubscription, reasonCode, reason);
                 } else {
                     grantInactive(pendingSubscription, reason);
                 }
             }
         };
-        pending.put(pendingSubscription, waiter);
-        if (!wanted.isRouted()) {
-            ready(pendingSubscription, "");
-            return pendingSubscription;
-        }
-        boolean ambiguous = isAmbiguous(wanted);
-        interests.acquire(
-                pendingSubscription.interest, wanted.constraint().canonicalText(), now, ambiguous ? null : waiter);
-        if (ambiguous) {
-            refuse(
-                    pendingSubscription,
-                    ReasonCode.QUOTA_EXCEEDED,
-                    "deliveries could not be distinguished from those for another subscription");
-            return pendingSubscription;
-        }
-        rememberGroup(wanted);
-        if (timeoutMillis == 0 && !wanted.isHidden()) {
-            grantInactive(pendingSubscription, "Kafka does not answer");
-        }
-        return pendingSubscription;
+        pendingSubscription.interests.add(interest);
+        pendingSubscription.waiter = waiter;
+        interests.acquire(interest, descriptor, now, waiter);
     }
 
     /**
@@ -152,6 +221,9 @@ public final class Subscriptions {
     public void restore(Subscription subscription, long now) {
         acquire(subscription, now);
         serve(subscription);
+        if (subscription.changesRegion()) {
+            misrouted.add(subscription.key());
+        }
     }
 
     /** Holds the interest of a subscription without serving it, until {@link #release}. */
@@ -159,7 +231,10 @@ public final class Subscriptions {
         if (subscription.isRouted()) {
             rememberGroup(subscription);
             interests.acquire(
-                    subscription.interest(edge), subscription.constraint().canonicalText(), now, null);
+                    subscription.interest(edge), subscription.constraint().descriptor(), now, null);
+            if (subscription.constraint().geofence() instanceof Geofence.OfEntity fence) {
+                interests.acquire(subscription.areaInterest(edge).orElseThrow(), fence.canonicalText(), now, null);
+            }
         }
     }
 
@@ -168,6 +243,7 @@ public final class Subscriptions {
         if (subscription.isRouted()) {
             rememberGroup(subscription);
             interests.release(subscription.interest(edge), null);
+            subscription.areaInterest(edge).ifPresent(area -> interests.release(area, null));
         }
     }
 
@@ -175,6 +251,20 @@ public final class Subscriptions {
     public boolean areSettled(String client) {
         return table.ofClient(client).stream()
                 .allMatch(subscription -> interests.isSettled(subscription.interest(edge)));
+    }
+
+    /** Whether the resolver has answered for the subscription's {@code ENTITY} geofence, if it has one. */
+    public boolean isAreaKnown(Subscription subscription) {
+        return table.areaOf(subscription) != null
+                || subscription.areaInterest(edge).map(interests::isSettled).orElse(true);
+    }
+
+    /** The entity whose area is asked for as this neighborhood, if that is what it stands for. */
+    Optional<EntityId> entityOf(NeighborhoodId neighborhood) {
+        return interests
+                .descriptor(new Interest(neighborhood, HiddenTopics.ACCESS, edge))
+                .flatMap(Geofence.OfEntity::ofCanonical)
+                .map(Geofence.OfEntity::entity);
     }
 
     boolean isCatchingUp(String client) {
@@ -237,7 +327,7 @@ public final class Subscriptions {
 
     /** The client's connection is gone: what was pending is taken back. */
     public void abortAllOf(String client) {
-        for (PendingSubscription pendingSubscription : List.copyOf(pending.keySet())) {
+        for (PendingSubscription pendingSubscription : List.copyOf(pending)) {
             if (pendingSubscription.client().equals(client)) {
                 abort(pendingSubscription, "the client is gone");
             }
@@ -275,19 +365,20 @@ public final class Subscriptions {
     /** Retries requests, and ends the wait of what has timed out. */
     public void tick(long now) {
         interests.tick(now);
-        for (PendingSubscription pendingSubscription : List.copyOf(pending.keySet())) {
+        for (PendingSubscription pendingSubscription : List.copyOf(pending)) {
             if (pendingSubscription.state == State.ACTIVE) {
                 activated(pendingSubscription);
             }
             if (pendingSubscription.state != State.READY && now >= pendingSubscription.deadline) {
                 String waiting = pendingSubscription.state == State.ACTIVE
                         ? "the session is catching up"
-                        : interests.waitingFor(pendingSubscription.interest);
-                if (pendingSubscription.wanted.isHidden()) {
+                        : interests.waitingFor(pendingSubscription.awaited());
+                if (pendingSubscription.wanted.isConstrained()) {
                     refuse(
                             pendingSubscription,
                             ReasonCode.QUOTA_EXCEEDED,
-                            "neighborhood not active after " + pendingSubscription.timeout + " ms: " + waiting);
+                            (pendingSubscription.wanted.neighborhood().hasMembers() ? "neighborhood" : "subscription")
+                                    + " not active after " + pendingSubscription.timeout + " ms: " + waiting);
                 } else {
                     grantInactive(pendingSubscription, waiting);
                 }
@@ -372,8 +463,7 @@ public final class Subscriptions {
             return true;
         }
         return wanted.isShared()
-                && pending.keySet().stream()
-                        .anyMatch(other -> !other.wanted.isShared() && other.wanted.handle() == handle);
+                && pending.stream().anyMatch(other -> !other.wanted.isShared() && other.wanted.handle() == handle);
     }
 
     private void activated(PendingSubscription pendingSubscription) {
@@ -388,7 +478,7 @@ public final class Subscriptions {
 
     private void grantInactive(PendingSubscription plain, String cause) {
         if (plain.state == State.REQUESTED || plain.state == State.ACTIVE) {
-            interests.stopWaiting(plain.interest, pending.get(plain));
+            interests.stopWaiting(plain.awaited(), plain.waiter);
             ready(plain, plain.wanted.filter() + " is not active yet for publications with an entity: " + cause);
         }
     }
@@ -402,21 +492,19 @@ public final class Subscriptions {
 
     private void refuse(PendingSubscription pendingSubscription, ReasonCode reasonCode, String reason) {
         State state = pendingSubscription.state;
-        Interests.Waiter waiter = finish(pendingSubscription);
-        if (pendingSubscription.wanted.isRouted()) {
-            interests.release(pendingSubscription.interest, waiter);
-        }
+        finish(pendingSubscription);
+        pendingSubscription.interests.forEach(interest -> interests.release(interest, pendingSubscription.waiter));
         if (state != State.READY) {
             pendingSubscription.outcome.refused(reasonCode, reason);
         }
     }
 
-    private Interests.Waiter finish(PendingSubscription pendingSubscription) {
+    private void finish(PendingSubscription pendingSubscription) {
         pendingSubscription.state = State.DONE;
-        Interests.Waiter waiter = pending.remove(pendingSubscription);
-        if (waiter == null) {
+        if (!pending.remove(pendingSubscription)) {
             throw new IllegalStateException("already done: " + pendingSubscription.wanted);
         }
-        return waiter;
+        long bytes = pendingSubscription.wanted.constraint().bytes();
+        pendingBytes.computeIfPresent(pendingSubscription.client(), (client, all) -> all == bytes ? null : all - bytes);
     }
 }

@@ -1,6 +1,8 @@
 package io.hereabouts.bridge.will;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.Will;
 import io.hereabouts.schemas.kafka.Keys;
@@ -11,6 +13,7 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is to be published when a connection is lost.
@@ -42,6 +45,19 @@ public record ClientWill(String key, Publication publication, long delaySeconds,
         }
     }
 
+    /** The same at the client's last location, unless that is null or it has one of its own. */
+    public ClientWill at(@Nullable Location last) {
+        return last == null || publication.getLocation() != null
+                ? this
+                : new ClientWill(
+                        key,
+                        Publication.newBuilder(publication)
+                                .setLocation(new LonLat(last.lon(), last.lat()))
+                                .build(),
+                        delaySeconds,
+                        bytes);
+    }
+
     /** Its {@linkplain SessionKey#part part} of the session. */
     public String part() {
         return SessionKey.WILL_PREFIX + publication.getPublicationId();
@@ -51,7 +67,7 @@ public record ClientWill(String key, Publication publication, long delaySeconds,
         return Framing.encode(new Will(key, delaySeconds, ByteBuffer.wrap(Framing.encode(publication))));
     }
 
-    /** Empty for a will on a topic of {@code bridge.topics}. */
+    /** Empty for a will that is located, fenced or on a topic of {@code bridge.topics}. */
     public Optional<EntityId> entity() {
         return Keys.isEntity(key) ? Optional.of(EntityId.of(key)) : Optional.empty();
     }

@@ -1,7 +1,9 @@
 package io.hereabouts.bridge.will;
 
+import io.hereabouts.bridge.delivery.MessageFences;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.schemas.avro.Publication;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +32,15 @@ public final class WillWriter implements Wills.Publisher {
     @Override
     public CompletableFuture<Void> publish(ClientWill will) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        write(will, done);
+        String geofence = will.publication().getGeofence();
+        if (will.publication().getLocation() == null
+                && geofence != null
+                && MessageFences.read(geofence) instanceof Geofence.Around) {
+            runtime.metrics().will("dropped");
+            runtime.loop().execute(() -> done.complete(null));
+        } else {
+            write(will, done);
+        }
         return done;
     }
 

@@ -3,7 +3,6 @@ package io.hereabouts.bridge.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.runtime.SessionTable;
-import io.hereabouts.bridge.subscription.RequestLog;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
@@ -21,9 +20,8 @@ class DeliveryDispatcherTest {
     private static final long START = 2;
 
     private final OutboxFixture edge = new OutboxFixture(config -> config);
-    private final SessionTable sessions = new SessionTable();
-    private final Subscriptions subscriptions =
-            new Subscriptions(EDGE, new RequestLog(), sessions, List.of(1), 1_000, 0);
+    private final SessionTable sessions = edge.sessions;
+    private final Subscriptions subscriptions = edge.subscriptions;
     private final List<Boolean> live = new ArrayList<>();
     private final DeliveryDispatcher dispatcher = new DeliveryDispatcher(
             sessions,

@@ -31,6 +31,8 @@ class ExpiryTest {
     private static Publication publication(String edge, @Nullable Long expirySeconds) {
         return new Publication(
                 "t",
+                null,
+                null,
                 "id",
                 "publisher",
                 edge,

@@ -2,6 +2,9 @@ package io.hereabouts.bridge.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -13,11 +16,13 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.Keys;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -31,7 +36,9 @@ class FanOutTest {
     private static final NeighborhoodId A = NeighborhoodId.of("a".repeat(32));
     private static final NeighborhoodId B = NeighborhoodId.of("b".repeat(32));
 
-    private final SubscriptionTable table = new SubscriptionTable();
+    private static final EdgeMetrics METRICS = new EdgeMetrics(new SimpleMeterRegistry());
+
+    private final SubscriptionTable table = new SubscriptionTable(new ClientLocations(Optional.empty()));
 
     private static Subscription subscription(
             String client, String filter, String id, NeighborhoodId n, int qos, boolean noLocal, @Nullable Integer si) {
@@ -39,13 +46,15 @@ class FanOutTest {
                 client,
                 TopicFilter.parse(filter),
                 ShareName.NONE,
-                n.isEverywhere() ? Constraint.NONE : new Constraint.Neighborhood(id, n, ""),
+                n.isEverywhere() ? Constraint.NONE : Constraint.of(id, n, ""),
                 new Subscription.Options(qos, noLocal, false, 0, si));
     }
 
     private static Publication publication(String topic, int qos, String publisher) {
         return new Publication(
                 topic,
+                null,
+                null,
                 "id",
                 publisher,
                 "edge",
@@ -66,7 +75,7 @@ class FanOutTest {
                 client,
                 TopicFilter.parse("a/#"),
                 new ShareName(share),
-                new Constraint.Neighborhood(id, n, ""),
+                Constraint.of(id, n, ""),
                 new Subscription.Options(qos, false, false, 0, si)));
     }
 
@@ -75,7 +84,8 @@ class FanOutTest {
     }
 
     private List<Recipient> share(String entity, Predicate<String> connected, Long... handles) {
-        return FanOut.expand(table, List.of(handles), new Message(entity, publication("a/b", 2, "m1"), 0), connected);
+        return expand(
+                table, List.of(handles), new Message(entity, publication("a/b", 2, "m1"), 0, null, null), connected);
     }
 
     @Test
@@ -92,7 +102,7 @@ class FanOutTest {
             assertThat(share("entity-" + i, awake, group("g", A))).isEqualTo(copies);
             int number = copy.client().charAt(1) - '0';
             assertThat(copy.qos()).isEqualTo(number == 4 ? 0 : 1);
-            assertThat(copy.neighborhoodIds()).containsExactly("n" + number);
+            assertThat(copy.names(false)).containsExactly("n" + number);
             assertThat(copy.subscriptionIdentifiers()).containsExactly(number);
             counts.merge(copy.client(), 1, Integer::sum);
         }
@@ -110,7 +120,7 @@ class FanOutTest {
         table.put(subscription("c", "a/+", "own", A, 0, false, 9));
         List<Recipient> copies = share("e", client -> true, group("g", A), A.handle(), group("h", A));
         assertThat(copies)
-                .extracting(Recipient::neighborhoodIds)
+                .extracting(copy -> copy.names(false))
                 .containsExactlyInAnyOrder(List.of("own"), List.of("shared"), List.of("other"));
         assertThat(copies).extracting(Recipient::client).containsOnly("c");
         assertThat(share("e", client -> true, A.handle()))
@@ -125,7 +135,7 @@ class FanOutTest {
                 "c",
                 TopicFilter.parse("a/#"),
                 ShareName.NONE,
-                new Constraint.Neighborhood("with", B, ""),
+                Constraint.of("with", B, ""),
                 new Subscription.Options(1, false, true, 0, null)));
 
         assertThat(share("e", client -> true, A.handle(), B.handle()))
@@ -151,7 +161,8 @@ class FanOutTest {
     private List<Recipient> expand(String topic, int qos, String publisher, NeighborhoodId... matched) {
         List<Long> handles =
                 List.of(matched).stream().map(NeighborhoodId::handle).toList();
-        return FanOut.expand(table, handles, new Message("e", publication(topic, qos, publisher), 0), client -> true);
+        return expand(
+                table, handles, new Message("e", publication(topic, qos, publisher), 0, null, null), client -> true);
     }
 
     @Test
@@ -164,7 +175,7 @@ class FanOutTest {
         assertThat(copies).hasSize(1);
         Recipient copy = copies.get(0);
         assertThat(copy.qos()).isEqualTo(1);
-        assertThat(copy.neighborhoodIds()).containsExactly("one", "two");
+        assertThat(copy.names(false)).containsExactly("one", "two");
         assertThat(copy.subscriptionIdentifiers()).containsExactly(7, 8, 9);
         assertThat(copy.group()).isNull();
     }
@@ -181,7 +192,7 @@ class FanOutTest {
         table.put(subscription("c", "a", "mine", A, 1, true, 1));
         table.put(subscription("c", "a", "other", B, 1, false, 2));
         assertThat(expand("a", 1, "c", A)).isEmpty();
-        assertThat(expand("a", 1, "c", A, B).get(0).neighborhoodIds()).containsExactly("other");
+        assertThat(expand("a", 1, "c", A, B).get(0).names(false)).containsExactly("other");
         assertThat(expand("a", 1, "d", A)).hasSize(1);
         assertThat(expand("a", 1, "", A)).hasSize(1);
     }
@@ -190,7 +201,7 @@ class FanOutTest {
     void shouldAgreeWithALinearScan() {
         for (long seed : new long[] {1, 2, System.nanoTime()}) {
             Random random = new Random(seed);
-            SubscriptionTable random1 = new SubscriptionTable();
+            SubscriptionTable random1 = new SubscriptionTable(new ClientLocations(Optional.empty()));
             Map<Subscription.Key, Subscription> oracle = new HashMap<>();
             List<NeighborhoodId> all = List.of(A, B, NeighborhoodId.EVERYWHERE);
             List<String> filters = List.of("a/#", "a/+", "a/b", "+/b", "#", "a");
@@ -220,10 +231,10 @@ class FanOutTest {
                         expected.add(o.client());
                     }
                 }
-                List<String> found = FanOut.expand(
+                List<String> found = expand(
                                 random1,
                                 matched.stream().map(NeighborhoodId::handle).toList(),
-                                new Message("e", publication(topic, 1, "c1"), 0),
+                                new Message("e", publication(topic, 1, "c1"), 0, null, null),
                                 client -> true)
                         .stream()
                         .map(Recipient::client)
@@ -242,9 +253,16 @@ class FanOutTest {
                 .mapToObj(i -> Publication.newBuilder(publication("a/b", 1, "p"))
                         .setPublicationId("id" + i)
                         .build())
-                .map(publication -> new Message(Keys.withoutEntity("a/b"), publication, 0))
-                .flatMap(message -> FanOut.expand(table, List.of(group("g", A)), message, client -> true).stream());
+                .map(publication -> new Message(Keys.withoutEntity("a/b"), publication, 0, null, null))
+                .flatMap(message -> expand(table, List.of(group("g", A)), message, client -> true).stream());
 
         assertThat(copies.map(Recipient::client)).hasSize(20).containsOnly("c", "d");
+    }
+
+    private static List<Recipient> expand(
+            SubscriptionTable table, List<Long> handles, Message message, Predicate<String> connected) {
+        SessionTable sessions = new SessionTable(table.locations());
+        Stream.of("m1", "m2", "m3", "m4", "c", "d").filter(connected).forEach(client -> sessions.connect(client, 1));
+        return new FanOut(table, sessions, METRICS, () -> 0).expand(handles, message);
     }
 }

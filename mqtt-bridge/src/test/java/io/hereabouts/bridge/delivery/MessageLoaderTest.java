@@ -61,7 +61,7 @@ class MessageLoaderTest {
         var loaded = loader.load(List.of(RecordRef.of(retained, record, publication)));
         log.answer();
 
-        assertThat(loaded.get(0)).isCompletedWithValue(Optional.of(new Message("car", publication, 0)));
+        assertThat(loaded.get(0)).isCompletedWithValue(Optional.of(new Message("car", publication, 0, null, null)));
     }
 
     private static List<String> ids(List<CompletableFuture<Optional<Message>>> loaded) {

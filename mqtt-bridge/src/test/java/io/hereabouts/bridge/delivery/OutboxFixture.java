@@ -1,7 +1,12 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.RequestLog;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
@@ -13,6 +18,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -26,6 +32,9 @@ public final class OutboxFixture {
     long now;
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    final SessionTable sessions = new SessionTable(new ClientLocations(Optional.empty()));
+    final Subscriptions subscriptions = new Subscriptions(EDGE, new RequestLog(), sessions, List.of(1), 1_000, 0);
+    long nanos;
     private final Outboxes outboxes;
 
     /** @param limits changes the default configuration */
@@ -33,11 +42,17 @@ public final class OutboxFixture {
         EdgeConfig config = limits.apply(
                         EdgeConfig.builder(EDGE, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1)))
                 .build();
+        EdgeMetrics metrics = new EdgeMetrics(meters);
+        FanOut fanOut = new FanOut(subscriptions.table(), sessions, metrics, () -> nanos);
         outboxes = new Outboxes(
-                config, new EdgeMetrics(meters), () -> Instant.ofEpochMilli(now), log, (left, message, here, at) -> {
+                config, metrics, () -> Instant.ofEpochMilli(now), log, fanOut, (left, message, here, at) -> {
                     reassigned.add(message.publication().getPublicationId());
                     return CompletableFuture.completedFuture(null);
                 });
+    }
+
+    public SubscriptionTable table() {
+        return subscriptions.table();
     }
 
     public Outboxes outboxes() {

@@ -34,6 +34,8 @@ public final class ScriptedLog implements DeliveryLog {
     public static Publication publication(String id, int qos, int payloadBytes) {
         return new Publication(
                 "a",
+                null,
+                null,
                 id,
                 "p",
                 "e",

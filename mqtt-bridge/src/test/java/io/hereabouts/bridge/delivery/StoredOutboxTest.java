@@ -3,6 +3,7 @@ package io.hereabouts.bridge.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -31,7 +32,13 @@ class StoredOutboxTest {
         List<Copy> copies = List.of(
                 new Copy(
                         new RecordRef(new TopicPartition("d", 0), 900, 5_000, Long.MAX_VALUE, 10),
-                        new Recipient("c", 2, List.of("x", "y"), List.of(7), RetainFlag.AS_PUBLISHED, group),
+                        new Recipient(
+                                "c",
+                                2,
+                                List.of(new Constraint.Name("x", false), new Constraint.Name("y", true)),
+                                List.of(7),
+                                RetainFlag.AS_PUBLISHED,
+                                group),
                         0),
                 new Copy(new RecordRef(new TopicPartition("r", 3), 4, 20, 15, 1), OutboxFixture.recipient("c", 1), 0),
                 new Copy(

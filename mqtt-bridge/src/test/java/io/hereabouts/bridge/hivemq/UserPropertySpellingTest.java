@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import com.hivemq.extensions.packets.general.UserPropertiesImpl;
 import com.hivemq.mqtt.message.mqtt5.MqttUserProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,8 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UserPropertySpellingTest {
 
     private static Optional<String> check(String name) {
-        return UserPropertySpelling.check(UserPropertiesImpl.of(
-                ImmutableList.of(new MqttUserProperty("k", "v"), new MqttUserProperty(name, "v"))));
+        return UserPropertySpelling.check(
+                UserPropertiesImpl.of(
+                        ImmutableList.of(new MqttUserProperty("k", "v"), new MqttUserProperty(name, "v"))),
+                UserPropertyNames.DEFAULT);
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.neighborhood;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -12,6 +13,7 @@ import io.hereabouts.model.topic.TopicFilter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +23,7 @@ class StatusBoardTest {
     private static final NeighborhoodId SAME_HANDLE = NeighborhoodId.of("0123456789abcdefffffffffffffffff");
     private static final TopicFilter ALL = TopicFilter.parse("$hereabouts/neighborhoods/#");
 
-    private final SubscriptionTable table = new SubscriptionTable();
+    private final SubscriptionTable table = new SubscriptionTable(new ClientLocations(Optional.empty()));
     private final List<String> told = new ArrayList<>();
     private final StatusBoard board = new StatusBoard(
             table,
@@ -173,7 +175,7 @@ class StatusBoardTest {
                 client,
                 TopicFilter.parse(filter),
                 ShareName.NONE,
-                new Constraint.Neighborhood(id, N, "{}"),
+                Constraint.of(id, N, "{}"),
                 new Subscription.Options(1, false, false, 0, null));
         table.put(subscription);
         board.subscribed(subscription);

@@ -19,6 +19,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +34,10 @@ class RetainedDeliveriesTest {
     private static final NeighborhoodId HERE = NeighborhoodId.of("1".repeat(32));
     private static final NeighborhoodId THERE = NeighborhoodId.of("2".repeat(32));
 
-    private final SubscriptionTable subscriptions = new SubscriptionTable();
     private final RetainedTable table = new RetainedTable(1_000_000);
     private final List<RetainedRequest> asked = new ArrayList<>();
     private final OutboxFixture edge = new OutboxFixture(config -> config);
+    private final SubscriptionTable subscriptions = edge.table();
     private final RecordingLink link = edge.connect("s", "t", "never", "elsewhere", "later", "gone", "publisher");
     private final RetainedDeliveries deliveries =
             new RetainedDeliveries(subscriptions, table, edge.outboxes(), new RetainedDeliveries.Requests() {
@@ -60,7 +61,7 @@ class RetainedDeliveriesTest {
                 client,
                 TopicFilter.parse("a"),
                 ShareName.NONE,
-                new Constraint.Neighborhood("n", neighborhood, "{}"),
+                Constraint.of("n", neighborhood, "{}"),
                 new Subscription.Options(qos, false, false, handling, 7));
     }
 
@@ -94,7 +95,8 @@ class RetainedDeliveriesTest {
         assertThat(link.publishes()).singleElement().satisfies(m -> {
             assertThat(m.retain()).isTrue();
             assertThat(m.recipient().qos()).isEqualTo(1);
-            assertThat(m.recipient().neighborhoodIds()).containsExactly("n");
+            assertThat(m.recipient().names().stream().map(Constraint.Name::value))
+                    .containsExactly("n");
             assertThat(m.recipient().subscriptionIdentifiers()).containsExactly(7);
         });
         assertThat(t.options().qos()).isZero();
@@ -175,7 +177,7 @@ class RetainedDeliveriesTest {
                 "publisher",
                 TopicFilter.parse("a"),
                 ShareName.NONE,
-                new Constraint.Neighborhood("n", HERE, "{}"),
+                Constraint.of("n", HERE, "{}"),
                 new Subscription.Options(1, true, false, 0, null));
         subscribe(own);
         handOut(retained, Set.of(s, gone, own), Map.of());
@@ -185,8 +187,12 @@ class RetainedDeliveriesTest {
     @Test
     void shouldDeliverAsRetainedWhatWasRoutedBeforeTheEdgeStarted() {
         Subscription s = subscribe(subscription("s", HERE, 1, 0));
-        Routed routed = new ScriptedLog().append(EdgeId.of("e"), 10, retained.publication());
-        Routed ofEntity = new Routed(routed.delivery(), routed.ref(), new Message("e", retained.publication(), 0));
+        Routed routed =
+                new ScriptedLog().append(EdgeId.of("e"), 10, retained.message().publication());
+        Routed ofEntity = new Routed(
+                routed.delivery(),
+                routed.ref(),
+                new Message("e", retained.message().publication(), 0, null, null));
 
         deliveries.intercept(ofEntity, List.of(HERE.handle()), false);
         handOut(retained, Set.of(s), Map.of());
@@ -201,8 +207,8 @@ class RetainedDeliveriesTest {
     @CsvSource({"AS_PUBLISHED, true", "CLEARED, false"})
     void shouldSetRetainOnWhatComesAsPublishedOnlyWhereThatIsAskedFor(RetainFlag flag, boolean retain) {
         Recipient recipient = new Recipient("c", 1, List.of(), List.of(), flag, null);
-        Message message = new Message("e", retained.publication(), 0);
-        assertThat(new Outbound.Publish(recipient, message, 1, false, 0).retain())
+        Message message = new Message("e", retained.message().publication(), 0, null, null);
+        assertThat(new Outbound.Publish(recipient, message, 1, false, 0, UserPropertyNames.DEFAULT).retain())
                 .isEqualTo(retain);
     }
 }

@@ -52,11 +52,7 @@ class RetainedFeedTest {
 
     private static Subscription subscription(String client, String filter) {
         return new Subscription(
-                client,
-                TopicFilter.parse(filter),
-                ShareName.NONE,
-                new Constraint.Neighborhood("here", HERE, "{}"),
-                options());
+                client, TopicFilter.parse(filter), ShareName.NONE, Constraint.of("here", HERE, "{}"), options());
     }
 
     private void retain(Retained retained) {

@@ -21,6 +21,8 @@ final class RetainedRecord {
     static Publication publication(String topic, String payload, @Nullable Long expirySeconds) {
         return new Publication(
                 topic,
+                null,
+                null,
                 "id-" + payload,
                 "publisher",
                 "edge",

@@ -86,7 +86,8 @@ class SecurityFileTest {
     private static boolean subscribes(Acl rights, String filter, String... descriptors) {
         return rights.maySubscribe(
                 TopicFilter.parse(filter),
-                List.of(descriptors).stream().findFirst().map(SecurityFileTest::descriptor));
+                List.of(descriptors).stream().findFirst().map(SecurityFileTest::descriptor),
+                false);
     }
 
     @Test

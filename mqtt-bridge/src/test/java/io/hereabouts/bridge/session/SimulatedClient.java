@@ -129,6 +129,8 @@ final class SimulatedClient {
             this.edge = edge;
             Publication will = new Publication(
                     "will",
+                    null,
+                    null,
                     id + ++count,
                     id,
                     "",

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
+import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
@@ -34,6 +36,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -79,7 +82,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests, Broker
         Peers peers = new Peers(id, new SessionRegistry());
         (random.nextBoolean() ? kafka.sessions : kafka.compactedSessions()).forEach(peers.registry()::apply);
         sessionsRead = kafka.sessions.size();
-        SessionTable table = new SessionTable();
+        SessionTable table = new SessionTable(new ClientLocations(Optional.empty()));
         subscriptions = new Subscriptions(id, this, table, List.of(1), 2_000, random.nextLong() >>> 2);
         SharedSubscriptions shared = WithoutGroups.of(peers, subscriptions, table, this, metrics);
         long end = kafka.log(id.value()).records.size();
@@ -89,7 +92,13 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests, Broker
         dispatcher = new DeliveryDispatcher(
                 table,
                 subscriptions,
-                new Outboxes(config, metrics, kafka, this, shared),
+                new Outboxes(
+                        config,
+                        metrics,
+                        kafka,
+                        this,
+                        new FanOut(subscriptions.table(), table, metrics, () -> 0),
+                        shared),
                 this,
                 List.of(),
                 new DeliveryDispatcher.Start(start, end));

@@ -79,6 +79,8 @@ final class SimulatedKafka implements InstantSource {
                 .get(partition)
                 .add(new Publication(
                         topic,
+                        null,
+                        null,
                         id,
                         "p",
                         "",
@@ -105,7 +107,7 @@ final class SimulatedKafka implements InstantSource {
     void request(Interest interest, long requestId) {
         requests.add(() -> {
             interests.add(interest);
-            deliver(interest.edge(), "", Framing.encode(new Resolved(requestId, 0, "", 0L, 0, List.of(), 1)));
+            deliver(interest.edge(), "", Framing.encode(new Resolved(requestId, 0, "", 0L, 0, List.of(), 1, null)));
         });
     }
 

@@ -2,10 +2,12 @@ package io.hereabouts.bridge.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.ScriptedLog;
+import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.ScriptedPeers;
 import io.hereabouts.bridge.runtime.SessionTable;
@@ -25,6 +27,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -41,7 +44,7 @@ class SharedSubscriptionsTest {
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final EdgeMetrics metrics = new EdgeMetrics(meters);
-    private final SessionTable sessions = new SessionTable();
+    private final SessionTable sessions = new SessionTable(new ClientLocations(Optional.empty()));
     private final Subscriptions subscriptions =
             new Subscriptions(HERE, new RequestLog(), sessions, List.of(1), 1_000, 0);
     private final ScriptedLog log = new ScriptedLog();
@@ -59,8 +62,13 @@ class SharedSubscriptionsTest {
             metrics);
     private final GroupFailovers failovers =
             new GroupFailovers(cluster.peers(), subscriptions, log, rerouter, () -> Instant.EPOCH);
-    private final SharedSubscriptions shared =
-            new SharedSubscriptions(subscriptions, sessions, metrics, rerouter, failovers, RECONNECTED);
+    private final SharedSubscriptions shared = new SharedSubscriptions(
+            subscriptions,
+            new FanOut(subscriptions.table(), sessions, metrics, () -> 0),
+            metrics,
+            rerouter,
+            failovers,
+            RECONNECTED);
 
     @Test
     void shouldRerouteWhatIsForAGroupThatHasNobodyHereYet() {
@@ -195,7 +203,7 @@ class SharedSubscriptionsTest {
                 client,
                 TopicFilter.parse("a"),
                 new ShareName("g"),
-                new Constraint.Neighborhood("n", NeighborhoodId.ofCanonical("n"), "{}"),
+                Constraint.of("n", NeighborhoodId.ofCanonical("n"), "{}"),
                 new Subscription.Options(1, false, false, 0, null));
     }
 
@@ -205,13 +213,13 @@ class SharedSubscriptionsTest {
 
     private List<Long> deliver(int hops, long now) {
         Routed routed = append(HERE, 0, GROUP);
-        Message message = new Message("entity", routed.message().publication(), hops);
+        Message message = new Message("entity", routed.message().publication(), hops, null, null);
         return shared.intercept(new Routed(routed.delivery(), routed.ref(), message), BOTH, hops == 0, now);
     }
 
     private CompletableFuture<Void> reassign() {
         Recipient left = new Recipient(
-                "c", 1, List.of("n"), List.of(), RetainFlag.CLEARED, member("c").group());
+                "c", 1, List.of(), List.of(), RetainFlag.CLEARED, member("c").group());
         return shared.reassign(left, append(HERE, 0, GROUP).message(), member -> offered.add(member.client()), LATER);
     }
 

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.shared;
 
 import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionTable;
@@ -19,6 +20,12 @@ public final class WithoutGroups {
         };
         Rerouter rerouter = new Rerouter(new RerouteWriter(sink, Runnable::run), metrics);
         GroupFailovers failovers = new GroupFailovers(peers, subscriptions, logs, rerouter, InstantSource.system());
-        return new SharedSubscriptions(subscriptions, table, metrics, rerouter, failovers, 0);
+        return new SharedSubscriptions(
+                subscriptions,
+                new FanOut(subscriptions.table(), table, metrics, () -> 0),
+                metrics,
+                rerouter,
+                failovers,
+                0);
     }
 }

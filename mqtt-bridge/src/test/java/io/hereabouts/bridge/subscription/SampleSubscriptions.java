@@ -16,7 +16,7 @@ final class SampleSubscriptions {
                 client,
                 TopicFilter.parse(filter),
                 ShareName.NONE,
-                new Constraint.Neighborhood(id, NeighborhoodId.of(neighborhood.repeat(32)), "{}"),
+                Constraint.of(id, NeighborhoodId.of(neighborhood.repeat(32)), "{}"),
                 new Subscription.Options(1, false, false, 0, null));
     }
 

@@ -4,13 +4,15 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.shared;
 import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.location.ClientLocations;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionTableTest {
 
     @Test
     void shouldNotTakeDeliveriesOfOneForThoseOfAnother() {
-        SubscriptionTable table = new SubscriptionTable(subscription -> 1);
+        SubscriptionTable table = new SubscriptionTable(new ClientLocations(Optional.empty()), subscription -> 1);
         table.put(wanted("c", "a/#", "id", "a"));
         assertThat(table.isAmbiguous(wanted("d", "b", "x", "a"))).isFalse();
         assertThat(table.isAmbiguous(wanted("d", "b", "x", "b"))).isTrue();

@@ -4,6 +4,7 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.plain;
 import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +32,7 @@ class SubscriptionsSimulationTest {
     }
 
     private void simulate(Random random, String seed) {
-        SessionTable sessions = new SessionTable();
+        SessionTable sessions = new SessionTable(new ClientLocations(Optional.empty()));
         Map<Interest, Integer> requested = new HashMap<>();
         List<long[]> ids = new ArrayList<>();
         Subscriptions.Requests requests = new Subscriptions.Requests() {

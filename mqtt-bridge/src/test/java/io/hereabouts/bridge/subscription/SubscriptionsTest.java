@@ -5,11 +5,13 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.shared;
 import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionsTest {
@@ -18,7 +20,7 @@ class SubscriptionsTest {
     private static final long TIMEOUT = 15_000;
 
     private final RequestLog requests = new RequestLog();
-    private final SessionTable sessions = new SessionTable();
+    private final SessionTable sessions = new SessionTable(new ClientLocations(Optional.empty()));
     private final List<String> log = requests.log;
     private final Subscriptions subscriptions =
             new Subscriptions(EdgeId.of("e"), requests, sessions, List.of(1), RETRY, 0);

@@ -1,6 +1,9 @@
 package io.hereabouts.perf.chaos;
 
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.perf.harness.MeasurementException;
@@ -11,6 +14,7 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.guarantee.Delivered;
+import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
@@ -22,10 +26,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Clients of all edges with overlapping neighborhoods, a third each at QoS 0, 1 and 2, and publishers of each QoS on each
- * edge, all with sessions that outlive their connections. What is expected comes from the oracle.
+ * Clients of all edges with overlapping neighborhoods and geofences, a third each at QoS 0, 1 and 2, and publishers of
+ * each QoS on each edge, all with sessions that outlive their connections. What is expected comes from the oracle.
  */
 final class ChaosLoad implements AutoCloseable {
 
@@ -36,6 +42,11 @@ final class ChaosLoad implements AutoCloseable {
     private static final int PUBLISHERS = QOS * ChaosStack.EDGES;
     private static final int CLIENTS = CLIENTS_PER_EDGE * ChaosStack.EDGES - PUBLISHERS;
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+
+    /** Subscribers are 1 km apart along the equator, each with a geofence around it. */
+    private static final double SPACING_DEGREES = 0.009;
+
+    private static final double FENCE_METRES = 2_500;
 
     private final Oracle oracle;
     private final List<String> entities;
@@ -52,10 +63,16 @@ final class ChaosLoad implements AutoCloseable {
     private ChaosLoad(SeededCity city, long seed, CityClients who, Map<Subscribed, String> subscriptions) {
         this.random = new Random(seed);
         this.entities = who.entities();
-        this.oracle = new Oracle(city.entities(), subscriptions.keySet());
+        this.oracle = new Oracle(
+                city.entities(),
+                Stream.concat(
+                                subscriptions.keySet().stream(),
+                                IntStream.range(0, CLIENTS).mapToObj(ChaosLoad::around))
+                        .toList());
         this.window = new FaultWindow(oracle, 0);
         for (int c = 0; c < CLIENTS; c++) {
             received[c] = new BitSet();
+            oracle.locate(CityClients.name(c), place(c));
         }
     }
 
@@ -73,6 +90,9 @@ final class ChaosLoad implements AutoCloseable {
             for (Map.Entry<Subscribed, String> entry : subscriptions.entrySet()) {
                 load.subscribe(entry.getKey(), entry.getValue());
             }
+            for (int c = 0; c < CLIENTS; c++) {
+                load.locate(c);
+            }
             for (int p = 0; p < PUBLISHERS; p++) {
                 load.publishers.add(Publisher.connect(roaming, "publisher-" + p, p / ChaosStack.EDGES));
             }
@@ -87,6 +107,43 @@ final class ChaosLoad implements AutoCloseable {
         clients.get(CityClients.number(s.client()))
                 .subscribeOrFail(
                         s.topicFilter(), s.qos(), descriptor.isEmpty() ? null : descriptor, s.neighborhoodId());
+    }
+
+    private static Location place(double number) {
+        return new Location(number * SPACING_DEGREES, 0);
+    }
+
+    private static Subscribed around(int client) {
+        return Subscribed.fenced(
+                CityClients.name(client),
+                "#",
+                "around",
+                new Circle(place(client), FENCE_METRES),
+                client / ChaosStack.EDGES % QOS);
+    }
+
+    /** Once only: location and geofence have to follow the session through all faults. */
+    private void locate(int client) throws MeasurementException, InterruptedException {
+        Subscribed wanted = around(client);
+        boolean moved = clients.get(client)
+                .publish(MqttPackets.message(
+                        "hereabouts/location",
+                        MqttQos.AT_LEAST_ONCE,
+                        place(client).toString()))
+                .join();
+        MqttClient.Answer answer = clients.get(client)
+                .subscribe(
+                        wanted.topicFilter(),
+                        wanted.qos(),
+                        MqttPackets.userProperties(
+                                NAMES.geofence(),
+                                "AROUND (" + FENCE_METRES + ")",
+                                NAMES.neighborhoodId(),
+                                wanted.neighborhoodId()));
+        if (!moved || answer.refused()) {
+            throw new MeasurementException(
+                    "location or geofence of " + wanted.client() + " was refused: " + answer.refusal());
+        }
     }
 
     private static NeighborhoodDescriptor parsed(String descriptor) {
@@ -121,12 +178,14 @@ final class ChaosLoad implements AutoCloseable {
                     by.name(),
                     CityClients.topic(random),
                     entities.get(random.nextInt(entities.size())),
-                    by.qos());
+                    by.qos(),
+                    random.nextInt(3) == 0 ? place(random.nextDouble(CLIENTS)) : null,
+                    random.nextInt(5) == 0 ? new Circle(place(random.nextDouble(CLIENTS)), 5 * FENCE_METRES) : null);
             // of QoS 0 all are somebody's: edges count those that they cannot take, whoever wants them
         } while (by.qos() == 0 && oracle.expect(publication).isEmpty());
         FaultWindow current = window;
         current.publishing(publication);
-        by.publish(current, number, publication.topic(), String.valueOf(publication.entity()));
+        by.publish(current, number, publication);
     }
 
     /** Settles QoS 0 publications that are old enough. For any thread. */

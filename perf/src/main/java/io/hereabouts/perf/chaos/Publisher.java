@@ -4,6 +4,9 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClient;
 import io.hereabouts.perf.harness.MqttClient.Outcome;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.testkit.oracle.Published;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -65,19 +68,27 @@ final class Publisher implements AutoCloseable {
      * Publishes, sooner or later and in this order; the fault window is notified of what becomes of it. Returns at once: a client may hold up
      * who publishes while much is unanswered, and nobody else is to wait for that.
      */
-    void publish(FaultWindow window, int publication, String topic, String entity) {
+    void publish(FaultWindow window, int publication, Published what) {
         unanswered.add(publication);
-        sender.execute(() -> send(window, publication, topic, entity));
+        sender.execute(() -> send(window, publication, what));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // every outcome is reported to the fault window
-    private void send(FaultWindow window, int publication, String topic, String entity) {
+    private void send(FaultWindow window, int publication, Published what) {
         int before = connectionsLost.get();
+        var properties = MqttClient.about(String.valueOf(what.entity())).extend();
+        if (what.location() != null) {
+            properties = properties.add(
+                    UserPropertyNames.DEFAULT.location(), what.location().toString());
+        }
+        if (what.geofence() != null) {
+            properties = properties.add(UserPropertyNames.DEFAULT.geofence(), GeofenceCodec.write(what.geofence()));
+        }
         client.send(Mqtt5Publish.builder()
-                        .topic(topic)
+                        .topic(what.topic())
                         .qos(MqttClient.qos(qos))
                         .payload(String.valueOf(publication).getBytes(StandardCharsets.UTF_8))
-                        .userProperties(MqttClient.about(entity))
+                        .userProperties(properties.build())
                         .build())
                 .thenAccept(outcome -> {
                     answered(new Sent(window, publication, System.nanoTime(), before), outcome);

@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             PublishBenchmark.class,
             SubscribeBenchmark.class,
+            GeofencesBenchmark.class,
             FloodBenchmark.class,
             BerlinBenchmark.class,
             AlternativesBenchmark.class

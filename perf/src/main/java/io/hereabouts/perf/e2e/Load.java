@@ -107,8 +107,14 @@ final class Load implements AutoCloseable {
      * A topic filter and its neighborhood.
      *
      * @param descriptor null for a plain subscription
+     * @param geofence in place of a descriptor; if there is any, messages have the location of a {@link TinyWorld}
      */
-    record Subscription(String topicFilter, @Nullable String descriptor) {}
+    record Subscription(String topicFilter, @Nullable String descriptor, @Nullable String geofence) {
+
+        Subscription(String topicFilter, @Nullable String descriptor) {
+            this(topicFilter, descriptor, null);
+        }
+    }
 
     @SuppressWarnings("ArrayRecordComponent") // encoded once, and never compared
     private record Template(LoadClient publisher, byte[] topic, byte[] properties, int copies) {}
@@ -151,14 +157,23 @@ final class Load implements AutoCloseable {
         for (int p = 0; p < plan.publishers(); p++) {
             publishers.add(clients.connect(clientId("publisher-" + p), 0, new Listener(-1)));
         }
+        boolean located = plan.subscribers().stream()
+                .flatMap(each -> each.subscriptions().stream())
+                .anyMatch(each -> each.geofence() != null);
         for (String entity : plan.entities()) {
             int number = templates.size();
             templates.add(new Template(
                     publishers.get(number % publishers.size()),
                     PacketWriter.string(plan.topicPrefix() + "/" + number),
-                    plan.spatial()
-                            ? PacketWriter.userProperties(NAMES.entity(), entity)
-                            : PacketWriter.userProperties(),
+                    located
+                            ? PacketWriter.userProperties(
+                                    NAMES.entity(),
+                                    entity,
+                                    NAMES.location(),
+                                    TinyWorld.location(number).toString())
+                            : plan.spatial()
+                                    ? PacketWriter.userProperties(NAMES.entity(), entity)
+                                    : PacketWriter.userProperties(),
                     plan.copies(number)));
         }
     }
@@ -191,7 +206,15 @@ final class Load implements AutoCloseable {
         int neighborhoods = 0;
         for (Subscription each : plan.subscribers().get(number).subscriptions()) {
             String descriptor = each.descriptor();
-            if (descriptor == null) {
+            if (each.geofence() != null) {
+                client.subscribe(
+                        each.topicFilter(),
+                        plan.qos(),
+                        NAMES.geofence(),
+                        each.geofence(),
+                        NAMES.geofenceId(),
+                        "n" + neighborhoods++);
+            } else if (descriptor == null) {
                 client.subscribe(each.topicFilter(), plan.qos());
             } else {
                 String id = "n" + neighborhoods++;

@@ -3,6 +3,7 @@ package io.hereabouts.perf.e2e;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.perf.harness.MeasurementException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,11 @@ final class TinyWorld implements AutoCloseable {
                 prefix,
                 ids,
                 TemporaryEntities.add(fixture, prefix, entities(prefix, ids), withEveryEntity(prefix, ids)));
+    }
+
+    /** Where the detector with this number is. */
+    static Location location(int detector) {
+        return new Location(detector * STEP, 0);
     }
 
     /** Ids of the detectors. */

@@ -149,6 +149,12 @@ public final class MqttClient implements AutoCloseable {
                         .add(NAMES.neighborhood(), descriptor)
                         .add(NAMES.neighborhoodId(), neighborhoodId)
                         .build();
+        return subscribe(topicFilter, qos, properties);
+    }
+
+    /** Subscribes with these user properties, and waits for the SUBACK. */
+    public Answer subscribe(String topicFilter, int qos, Mqtt5UserProperties properties)
+            throws MeasurementException, InterruptedException {
         Mqtt5Subscribe subscribe = Mqtt5Subscribe.builder()
                 .topicFilter(topicFilter)
                 .qos(qos(qos))

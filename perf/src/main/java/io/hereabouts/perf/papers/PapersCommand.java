@@ -8,5 +8,6 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         description = "Repeats the experiments of the paper that Hereabouts implements.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {SyntheticBenchmark.class, BerlinBenchmark.class, MappingBenchmark.class})
+        subcommands = {SyntheticBenchmark.class, BerlinBenchmark.class, MappingBenchmark.class, GeoBrokerBenchmark.class
+        })
 public final class PapersCommand {}

@@ -13,7 +13,9 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.replay.PublicationSink;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Duration;
@@ -32,9 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes through an edge: MQTT 5 over TCP at QoS 1, with the entity as user property. So many publications at most
- * are on their way, and never more than the edge lets a client have. They are sent in order; after a lost connection
- * those without acknowledgement are sent again in their order, before any other: at least once.
+ * Publishes through an edge: MQTT 5 over TCP at QoS 1, with entity and location as user properties. So many
+ * publications at most are on their way, and never more than the edge lets a client have. They are sent in order; after
+ * a lost connection those without acknowledgement are sent again in their order, before any other: at least once.
  *
  * <p>A publication that the edge refuses for itself is counted. Everything else ends the replay: a refusal for now
  * (0x97, which could not be repeated without overtaking), a DISCONNECT that would come again, and an edge that does not
@@ -55,6 +57,7 @@ public final class MqttPublicationSink implements PublicationSink {
     private static final long CLOSE_SECONDS = 5;
 
     private final MqttAddress edge;
+    private final UserPropertyNames names;
     private final Duration timeout;
     private final Mqtt5AsyncClient client;
     private final Semaphore permits = new Semaphore(0);
@@ -71,7 +74,9 @@ public final class MqttPublicationSink implements PublicationSink {
 
     private int window;
 
-    private MqttPublicationSink(MqttAddress edge, Mqtt5ClientBuilder client, Duration timeout) {
+    private MqttPublicationSink(
+            MqttAddress edge, Mqtt5ClientBuilder client, UserPropertyNames names, Duration timeout) {
+        this.names = names;
         this.edge = edge;
         this.timeout = timeout;
         this.client = client.identifier("hereabouts-replay-" + UUID.randomUUID())
@@ -91,16 +96,17 @@ public final class MqttPublicationSink implements PublicationSink {
      */
     public static MqttPublicationSink open(MqttAddress edge, int inFlight, Duration timeout)
             throws SinkFailedException, InterruptedException {
-        return open(edge, Mqtt5Client.builder(), inFlight, timeout);
+        return open(edge, Mqtt5Client.builder(), UserPropertyNames.DEFAULT, inFlight, timeout);
     }
 
-    private static MqttPublicationSink open(MqttAddress edge, Mqtt5ClientBuilder client, int inFlight, Duration timeout)
+    private static MqttPublicationSink open(
+            MqttAddress edge, Mqtt5ClientBuilder client, UserPropertyNames names, int inFlight, Duration timeout)
             throws SinkFailedException, InterruptedException {
         if (inFlight < 1 || timeout.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException(
                     "expected at least 1 in flight and 1 s, found " + inFlight + " and " + timeout);
         }
-        MqttPublicationSink sink = new MqttPublicationSink(edge, client, timeout);
+        MqttPublicationSink sink = new MqttPublicationSink(edge, client, names, timeout);
         try {
             sink.connect(inFlight);
             return sink;
@@ -115,9 +121,9 @@ public final class MqttPublicationSink implements PublicationSink {
      *
      * @param client what the edge asks for: credentials, TLS
      */
-    public static MqttPublicationSink open(MqttAddress edge, Mqtt5ClientBuilder client)
+    public static MqttPublicationSink open(MqttAddress edge, Mqtt5ClientBuilder client, UserPropertyNames names)
             throws SinkFailedException, InterruptedException {
-        return open(edge, client, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
+        return open(edge, client, names, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
     }
 
     private void connect(int inFlight) throws SinkFailedException, InterruptedException {
@@ -178,14 +184,17 @@ public final class MqttPublicationSink implements PublicationSink {
                 .whenComplete((result, e) -> completed(entity, publication, result, e));
     }
 
-    private static Mqtt5Publish publish(EntityId entity, Publication publication) {
+    private Mqtt5Publish publish(EntityId entity, Publication publication) {
+        var properties = Mqtt5UserProperties.builder().add(names.entity(), entity.value());
+        LonLat at = publication.getLocation();
+        if (at != null) {
+            properties = properties.add(names.location(), new Location(at.getLon(), at.getLat()).toString());
+        }
         var publish = Mqtt5Publish.builder()
                 .topic(publication.getTopic())
                 .qos(MqttQos.AT_LEAST_ONCE)
                 .payload(publication.getPayload())
-                .userProperties(Mqtt5UserProperties.builder()
-                        .add(UserPropertyNames.DEFAULT.entity(), entity.value())
-                        .build());
+                .userProperties(properties.build());
         if (publication.getContentType() != null) {
             publish = publish.contentType(publication.getContentType());
         }

@@ -8,6 +8,7 @@ import io.hereabouts.resolver.ownership.InputOffset;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -56,7 +57,7 @@ final class DecisionBuilder {
     /** Writes the interest to all partitions that hold a slice; or refuses it, because a reference is gone. */
     void accept(Neighborhood n, Request request, Outcome outcome) {
         if (!n.admits(request)) {
-            reply(Reply.refused(request, Refusal.unknownReferences(n.unknown)));
+            reply(Reply.refused(request, Refusal.unknownReferences(n.descriptor, n.unknown)));
             return;
         }
         Interest interest = request.interest();
@@ -68,7 +69,7 @@ final class DecisionBuilder {
             // As long as the references are unchecked, it comes later
             statuses.add(status(n, Set.of(interest.edge())));
         }
-        reply(new Reply(request, outcome, n.worldVersion, n.total, n.warning, null));
+        reply(new Reply(request, outcome, n.worldVersion, n.total, n.warning, n.area, null));
     }
 
     /** Removes the interest from all partitions. */
@@ -82,6 +83,7 @@ final class DecisionBuilder {
         boolean changed = filter.digest() != n.digest
                 || !filter.unknown().equals(n.unknown)
                 || !filter.warning().equals(n.warning)
+                || !Objects.equals(filter.area(), n.area)
                 || !n.failure.isEmpty();
         if (filter.digest() != n.digest || !concerned.equals(n.slices)) {
             filter.slices().forEach(slice -> write(new Write.PutSlice(n.id, epochVersion, filter, slice)));
@@ -103,6 +105,7 @@ final class DecisionBuilder {
         n.total = filter.total();
         n.unknown = filter.unknown();
         n.warning = filter.warning();
+        n.area = filter.area();
         n.unchecked = false;
         n.failure = "";
         n.failures = 0;
@@ -129,7 +132,7 @@ final class DecisionBuilder {
     }
 
     private static StatusUpdate status(Neighborhood n, Set<EdgeId> edges) {
-        return new StatusUpdate(n.id, edges, n.worldVersion, n.total, n.unknown, n.failure, n.warning);
+        return new StatusUpdate(n.id, edges, n.worldVersion, n.total, n.unknown, n.failure, n.warning, n.area);
     }
 
     private void dropElsewhere(Interest interest, @Nullable BitSet at, BitSet concerned) {

@@ -107,7 +107,7 @@ final class FilterRegistry {
                     builder.drop(n, interest);
                 }
             }
-            if (n.interests.isEmpty() && n.state == State.ACTIVE && !n.id.isEverywhere()) {
+            if (n.interests.isEmpty() && n.state == State.ACTIVE && n.id.hasMembers()) {
                 // a former owner may be about to remove these slices: whoever joins gets new ones
                 n.state = State.STALE;
             }
@@ -132,7 +132,7 @@ final class FilterRegistry {
     private void follow(long worldVersion) {
         appliedVersion = worldVersion == 0 ? Long.MAX_VALUE : worldVersion;
         for (Neighborhood n : neighborhoods.all()) {
-            if (n.state == State.ACTIVE && !n.id.isEverywhere()) {
+            if (n.state == State.ACTIVE && n.id.hasMembers()) {
                 if (worldVersion > 0 && n.worldVersion > worldVersion) {
                     n.state = State.STALE;
                     refreshes.add(n.id);
@@ -198,9 +198,7 @@ final class FilterRegistry {
         for (Neighborhood n : neighborhoods.all()) {
             if (n.state == State.RESOLVING) {
                 n.since.add(change);
-            } else if (n.state == State.ACTIVE
-                    && !n.id.isEverywhere()
-                    && Neighborhood.isNewer(n.worldVersion, change)) {
+            } else if (n.state == State.ACTIVE && n.id.hasMembers() && Neighborhood.isNewer(n.worldVersion, change)) {
                 examined++;
                 if (restored.footprint(n).isTouchedBy(change)) {
                     affected++;
@@ -348,7 +346,7 @@ final class FilterRegistry {
             n.state = State.STALE;
         }
         switch (n.state) {
-            case ACTIVE -> accept(n, request, id.isEverywhere() ? Outcome.EVERYWHERE : Outcome.KNOWN, builder);
+            case ACTIVE -> accept(n, request, id.hasMembers() ? Outcome.KNOWN : Outcome.EVERYWHERE, builder);
             case RESOLVING -> n.waiting.add(new Waiting(request, true));
             case STALE -> {
                 n.waiting.add(new Waiting(request, true));

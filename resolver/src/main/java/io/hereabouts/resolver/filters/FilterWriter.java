@@ -119,7 +119,8 @@ public final class FilterWriter implements AutoCloseable {
                     status.entityCount(),
                     status.missing().stream().map(EntityId::value).toList(),
                     status.failure(),
-                    status.warning());
+                    status.warning(),
+                    status.area());
             status.edges().forEach(edge -> replies.sendStatus(edge, record));
         }
     }
@@ -129,7 +130,14 @@ public final class FilterWriter implements AutoCloseable {
         Refusal refusal = reply.refusal();
         if (refusal != null) {
             return new Resolved(
-                    request.requestId(), refusal.reasonCode().code(), refusal.reason(), 0L, 0, List.of(), generation());
+                    request.requestId(),
+                    refusal.reasonCode().code(),
+                    refusal.reason(),
+                    0L,
+                    0,
+                    List.of(),
+                    generation(),
+                    null);
         }
         List<FilterPosition> positions = new ArrayList<>();
         for (int i = 0; i < offsets.length; i++) {
@@ -146,7 +154,8 @@ public final class FilterWriter implements AutoCloseable {
                 reply.worldVersion(),
                 reply.entityCount(),
                 positions,
-                generation());
+                generation(),
+                reply.area());
     }
 
     private int generation() {

@@ -112,7 +112,7 @@ public final class InterestProcessor implements FilterListener {
         try {
             return record.key() != null
                     && record.value() != null
-                    && !Keys.parseInterest(record.key()).neighborhood().isEverywhere();
+                    && Keys.parseInterest(record.key()).neighborhood().hasMembers();
         } catch (UndecodableException e) {
             return false;
         }
@@ -184,7 +184,7 @@ public final class InterestProcessor implements FilterListener {
 
     private void join(Request request, String descriptor) {
         NeighborhoodId id = request.interest().neighborhood();
-        if (!id.isEverywhere() && !NeighborhoodId.ofCanonical(descriptor).equals(id)) {
+        if (id.hasMembers() && !NeighborhoodId.ofCanonical(descriptor).equals(id)) {
             decide(() -> Decision.refused(
                     request,
                     new Refusal(

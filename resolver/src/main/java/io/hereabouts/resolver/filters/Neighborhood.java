@@ -5,6 +5,7 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.resolver.world.Footprint;
 import io.hereabouts.resolver.world.WorldChange;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -56,6 +57,9 @@ final class Neighborhood {
     /** See {@link SpatialFilter#warning}; empty until this owner has resolved it. */
     String warning = "";
 
+    /** See {@link SpatialFilter#area}. */
+    @Nullable
+    ByteBuffer area;
     /** How often it could not be resolved again since it last could. */
     int failures;
     /** Null until this owner has resolved it, or had to estimate what it depends on. */

@@ -78,7 +78,7 @@ final class Neighborhoods {
         return byId.computeIfAbsent(id, i -> {
             handles.put(i.handle(), i);
             Neighborhood n = new Neighborhood(i);
-            if (i.isEverywhere()) {
+            if (!i.hasMembers()) {
                 n.state = State.ACTIVE;
                 n.slices = (BitSet) allPartitions.clone();
             }
@@ -118,7 +118,7 @@ final class Neighborhoods {
         if (n.state == State.RESOLVING || n.isHeld()) {
             return;
         }
-        if (n.slices.isEmpty() || n.id.isEverywhere()) {
+        if (n.slices.isEmpty() || !n.id.hasMembers()) {
             forget(n);
         } else {
             lingering.putIfAbsent(n.id, now + lingerMillis);

@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
@@ -21,7 +22,8 @@ record Refusal(ReasonCode reasonCode, String reason) {
                         + ", which is in use; change the descriptor");
     }
 
-    static Refusal unknownReferences(List<EntityId> ids) {
-        return new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "$.stages: unknown entity '" + ids.get(0) + "'");
+    static Refusal unknownReferences(String descriptor, List<EntityId> ids) {
+        String where = Geofence.OfEntity.ofCanonical(descriptor).isPresent() ? "geofence" : "$.stages";
+        return new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, where + ": unknown entity '" + ids.get(0) + "'");
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.filters;
 
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param worldVersion of the neighborhood's spatial filter, 0 if refused
  * @param entityCount of the neighborhood, 0 if refused
  * @param warning see {@link SpatialFilter#warning}, empty if refused
+ * @param area see {@link SpatialFilter#area}
  * @param refusal null if active
  */
 record Reply(
@@ -18,6 +20,7 @@ record Reply(
         long worldVersion,
         int entityCount,
         String warning,
+        @Nullable ByteBuffer area,
         @Nullable Refusal refusal) {
 
     /** What became of a request; the lower-case name is the tag of the counter. */
@@ -26,13 +29,13 @@ record Reply(
         KNOWN,
         /** The neighborhood was resolved for this request, alone or with others. */
         NEW,
-        /** A plain topic filter. */
+        /** A plain topic filter, or one in a region. */
         EVERYWHERE,
         /** Refused. */
         REFUSED
     }
 
     static Reply refused(Request request, Refusal refusal) {
-        return new Reply(request, Outcome.REFUSED, 0, 0, "", refusal);
+        return new Reply(request, Outcome.REFUSED, 0, 0, "", null, refusal);
     }
 }

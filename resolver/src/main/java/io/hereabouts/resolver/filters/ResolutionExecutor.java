@@ -1,5 +1,9 @@
 package io.hereabouts.resolver.filters;
 
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.filters.Decision.Resolve;
@@ -11,11 +15,14 @@ import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -34,6 +41,9 @@ public final class ResolutionExecutor implements AutoCloseable {
 
     /** Leaves space for the other fields of a slice and for its key. */
     private static final int MAX_SLICE_BYTES = KafkaConnection.MAX_FILTER_RECORD_BYTES - 1_024;
+
+    /** 250,000 positions; an area goes to an edge in one record. */
+    private static final int MAX_AREA_BYTES = 4_000_000;
 
     /**
      * Has generous limits: the edge enforces its own on what clients send, and a canonical text may be longer than
@@ -89,8 +99,11 @@ public final class ResolutionExecutor implements AutoCloseable {
     /** What a neighborhood depends on that another resolver has resolved. */
     static Footprint footprint(String descriptor) {
         try {
-            return Footprint.unknown(PARSER.parse(descriptor));
-        } catch (InvalidDescriptorException e) {
+            Optional<Geofence.OfEntity> geofence = Geofence.OfEntity.ofCanonical(descriptor);
+            return geofence.isPresent()
+                    ? new Footprint(Set.of(geofence.get().entity()), List.of())
+                    : Footprint.unknown(PARSER.parse(descriptor));
+        } catch (InvalidDescriptorException | IllegalArgumentException e) {
             // no change of the world makes it resolvable
             return new Footprint(Set.of(), List.of());
         }
@@ -102,13 +115,8 @@ public final class ResolutionExecutor implements AutoCloseable {
         String descriptor = resolve.descriptor();
         SpatialFilter filter;
         try {
-            NeighborhoodDescriptor parsed = PARSER.parse(descriptor);
-            Resolution resolution = world.resolve(parsed, resolve.unknown());
-            filter = SpatialFilter.of(resolution, partitions).warningOf(unknownCategories(parsed, resolution));
-            if (filter.largestSliceBytes() > MAX_SLICE_BYTES) {
-                throw new TooLargeException("$: the neighborhood's " + filter.total() + " entities need "
-                        + filter.largestSliceBytes() + " bytes in one partition, the limit is " + MAX_SLICE_BYTES);
-            }
+            Optional<Geofence.OfEntity> geofence = Geofence.OfEntity.ofCanonical(descriptor);
+            filter = geofence.isPresent() ? area(geofence.get().entity()) : members(resolve);
         } catch (InvalidDescriptorException e) {
             refuse("invalid", begin, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e, refused);
             return;
@@ -138,6 +146,38 @@ public final class ResolutionExecutor implements AutoCloseable {
         }
         metrics.resolution("resolved", Duration.ofNanos(System.nanoTime() - begin));
         resolved.accept(filter);
+    }
+
+    private SpatialFilter members(Resolve resolve)
+            throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
+        NeighborhoodDescriptor parsed = PARSER.parse(resolve.descriptor());
+        Resolution resolution = world.resolve(parsed, resolve.unknown());
+        SpatialFilter filter =
+                SpatialFilter.of(resolution, partitions).warningOf(unknownCategories(parsed, resolution));
+        if (filter.largestSliceBytes() > MAX_SLICE_BYTES) {
+            throw new TooLargeException("$: the neighborhood's " + filter.total() + " entities need "
+                    + filter.largestSliceBytes() + " bytes in one partition, the limit is " + MAX_SLICE_BYTES);
+        }
+        return filter;
+    }
+
+    private SpatialFilter area(EntityId id) throws WorldUnavailableException, TooLargeException {
+        // first: if the entity is of a later version, that change resolves it again
+        long version = world.version();
+        Optional<PhysicalEntity> entity = world.entity(id);
+        byte[] wkb;
+        try {
+            wkb = entity.map(found -> GeofenceCodec.writeWkb(new Polygons(found.geometry())))
+                    .orElse(null);
+        } catch (IllegalArgumentException e) {
+            // no area; the edge says so
+            wkb = null;
+        }
+        if (wkb != null && wkb.length > MAX_AREA_BYTES) {
+            throw new TooLargeException("geofence: the geometry of " + id + " has " + wkb.length
+                    + " bytes, the limit is " + MAX_AREA_BYTES);
+        }
+        return SpatialFilter.ofArea(version, id, entity.isPresent(), wkb == null ? null : ByteBuffer.wrap(wkb));
     }
 
     /** A neighborhood is not refused for want of a warning. */

@@ -88,7 +88,7 @@ final class RestoredNeighborhoods {
         if (appliedVersion >= notifyFrom) {
             notifyFrom = Long.MAX_VALUE;
             for (Neighborhood n : neighborhoods.all()) {
-                if (n.state == State.ACTIVE && !n.id.isEverywhere()) {
+                if (n.state == State.ACTIVE && n.id.hasMembers()) {
                     builder.notifyEdges(n);
                 }
             }

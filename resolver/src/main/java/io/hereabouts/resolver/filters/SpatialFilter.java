@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entities of a neighborhood, divided by the router partition that carries their publications. Immutable.
@@ -25,6 +27,7 @@ import java.util.TreeMap;
  * @param unknown references that the world does not have and that were left out
  * @param footprint what of the world it depends on
  * @param warning for subscribers, about categories that no entity has; empty if there are none
+ * @param area of an {@code ENTITY} geofence as WKB; null for a neighborhood, and if the entity is gone or no area
  */
 record SpatialFilter(
         long worldVersion,
@@ -33,7 +36,8 @@ record SpatialFilter(
         long digest,
         List<EntityId> unknown,
         Footprint footprint,
-        String warning) {
+        String warning,
+        @Nullable ByteBuffer area) {
 
     /**
      * A partition's share.
@@ -69,7 +73,21 @@ record SpatialFilter(
                 digest(slices),
                 resolution.unknown(),
                 resolution.footprint(),
-                "");
+                "",
+                null);
+    }
+
+    /** What an {@code ENTITY} geofence resolves to: no members, and the entity's area if it has one. */
+    static SpatialFilter ofArea(long worldVersion, EntityId entity, boolean exists, @Nullable ByteBuffer area) {
+        return new SpatialFilter(
+                worldVersion,
+                0,
+                List.of(),
+                digest(List.of()),
+                exists ? List.of() : List.of(entity),
+                new Footprint(Set.of(entity), List.of()),
+                "",
+                area);
     }
 
     /** This filter with a warning, which the first entity of such a category ends, wherever it lies. */
@@ -80,7 +98,7 @@ record SpatialFilter(
         Footprint wider =
                 footprint.and(categories.stream().map(UnknownCategory::category).toList());
         return new SpatialFilter(
-                worldVersion, total, slices, digest, unknown, wider, UnknownCategory.warning(categories));
+                worldVersion, total, slices, digest, unknown, wider, UnknownCategory.warning(categories), area);
     }
 
     private static long digest(List<Slice> slices) {

@@ -3,8 +3,10 @@ package io.hereabouts.resolver.filters;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What became of a neighborhood that edges hold when the world changed.
@@ -15,6 +17,7 @@ import java.util.Set;
  * @param missing references that are gone and were left out
  * @param failure why it could not be resolved again, so that its spatial filter is an older one; empty if it was
  * @param warning see {@link SpatialFilter#warning}
+ * @param area see {@link SpatialFilter#area}
  */
 record StatusUpdate(
         NeighborhoodId neighborhood,
@@ -23,7 +26,8 @@ record StatusUpdate(
         int entityCount,
         List<EntityId> missing,
         String failure,
-        String warning) {
+        String warning,
+        @Nullable ByteBuffer area) {
 
     StatusUpdate {
         edges = Set.copyOf(edges);

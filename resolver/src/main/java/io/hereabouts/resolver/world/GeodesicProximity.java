@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.world;
 
+import io.hereabouts.model.geofence.NearBoxes;
 import java.util.List;
 import net.sf.geographiclib.Geodesic;
 import net.sf.geographiclib.GeodesicMask;

@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.world;
 
+import io.hereabouts.model.geofence.NearBoxes;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Relation;
 import java.util.List;

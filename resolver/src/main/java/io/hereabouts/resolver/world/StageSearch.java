@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.world;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.NearBoxes;
 import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Stage;
 import java.util.ArrayList;

@@ -62,7 +62,22 @@ class EdgeRemovalIT {
             new KafkaConnection(KAFKA.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
 
     private static final Publication PUBLICATION = new Publication(
-            "t", "id", "c", "e", 1, false, 7L, null, null, null, null, null, List.of(), ByteBuffer.allocate(0));
+            "t",
+            null,
+            null,
+            "id",
+            "c",
+            "e",
+            1,
+            false,
+            7L,
+            null,
+            null,
+            null,
+            null,
+            null,
+            List.of(),
+            ByteBuffer.allocate(0));
 
     private final EdgeId edge = EdgeId.of("e" + EDGES.incrementAndGet());
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -325,7 +340,7 @@ class EdgeRemovalIT {
                 Framing.encode(new SessionClaim(owner, null, false, null)));
         put(
                 new SessionKey(client, owner, SessionKey.CURSOR),
-                Framing.encode(new SessionCursor(60L, null, "", false, List.of(), queue)));
+                Framing.encode(new SessionCursor(60L, null, "", false, List.of(), null, queue)));
     }
 
     private void storeWill(String client, String key, Publication publication) throws Exception {

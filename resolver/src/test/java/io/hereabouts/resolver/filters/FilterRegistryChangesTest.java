@@ -167,7 +167,14 @@ class FilterRegistryChangesTest {
 
         assertThat(decision.statuses())
                 .containsExactly(new StatusUpdate(
-                        ID, Set.of(EdgeId.of("e"), EdgeId.of("f")), 2, 1, List.of(EntityId.of("zone/gone")), "", ""));
+                        ID,
+                        Set.of(EdgeId.of("e"), EdgeId.of("f")),
+                        2,
+                        1,
+                        List.of(EntityId.of("zone/gone")),
+                        "",
+                        "",
+                        null));
     }
 
     @Test
@@ -176,14 +183,14 @@ class FilterRegistryChangesTest {
 
         assertThat(registry.refused(ID, new Refusal(ReasonCode.QUOTA_EXCEEDED, "too many"), 1_000)
                         .statuses())
-                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 1, 2, List.of(), "too many", ""));
+                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 1, 2, List.of(), "too many", "", null));
         registry.due(6_000);
         assertThat(registry.refused(ID, new Refusal(ReasonCode.QUOTA_EXCEEDED, "too many"), 6_000)
                         .statuses())
                 .isEmpty();
         registry.due(16_000);
         assertThat(registry.resolved(ID, filter(2, "here", 0, 1), 16_000).statuses())
-                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 2, 2, List.of(), "", ""));
+                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 2, 2, List.of(), "", "", null));
     }
 
     @Test

@@ -65,7 +65,7 @@ class FilterRegistryRestoreTest {
 
         assertThat(next.references()).containsExactly(GONE);
         assertThat(next.checked(new MissingEntities(7, Set.of(GONE))).statuses())
-                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 7, 1, List.of(GONE), "", ""));
+                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 7, 1, List.of(GONE), "", "", null));
         assertThat(next.references()).isEmpty();
 
         Decision late = next.join(new Request(newcomer(), 2, new InputOffset(0, 2)), "a");
@@ -116,7 +116,7 @@ class FilterRegistryRestoreTest {
         assertThat(next.checked(new MissingEntities(9, Set.of())).statuses()).isEmpty();
         assertThat(next.changed(change(8, "anywhere"), 0).decision().statuses()).isEmpty();
         assertThat(next.changed(change(9, "anywhere"), 0).decision().statuses())
-                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 9, 1, List.of(), "", ""));
+                .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 9, 1, List.of(), "", "", null));
         assertThat(next.changed(change(10, "anywhere"), 0).decision().statuses())
                 .isEmpty();
     }

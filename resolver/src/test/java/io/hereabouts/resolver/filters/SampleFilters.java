@@ -50,7 +50,8 @@ final class SampleFilters {
                 filter.digest(),
                 List.of(EntityId.of(reference)),
                 filter.footprint(),
-                filter.warning());
+                filter.warning(),
+                null);
     }
 
     static Request request(NeighborhoodId id, long requestId) {

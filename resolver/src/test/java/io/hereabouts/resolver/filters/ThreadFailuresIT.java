@@ -149,7 +149,7 @@ class ThreadFailuresIT {
     @Test
     void shouldReplyAfterAReplyThatFailed() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
-        Resolved resolved = new Resolved(1L, 0, "", 0L, 0, List.of(), 1);
+        Resolved resolved = new Resolved(1L, 0, "", 0L, 0, List.of(), 1, null);
         AtomicBoolean finished = new AtomicBoolean();
         try (ReplyWriter replies = ReplyWriter.start(kafka, TOPICS, new FilterMetrics(meters))) {
 

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.model.text.Decimals;
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
@@ -113,6 +115,17 @@ public final class GeometryCodec {
      */
     public static Geometry readGeoJson(JsonNode node) {
         return geometry(node, 0);
+    }
+
+    /** As {@link #readGeoJson}; a Feature stands for its geometry, a FeatureCollection for the collection of those. */
+    public static Geometry readFeatures(JsonNode node) {
+        String type = node.path("type").asText();
+        if (!type.equals("FeatureCollection")) {
+            return readGeoJson(type.equals("Feature") ? node.path("geometry") : node);
+        }
+        List<Geometry> parts = new ArrayList<>();
+        node.path("features").forEach(feature -> parts.add(readGeoJson(feature.path("geometry"))));
+        return FACTORY.createGeometryCollection(parts.toArray(Geometry[]::new));
     }
 
     private static Geometry geometry(JsonNode node, int depth) {

@@ -100,6 +100,11 @@ public final class Keys {
         return NO_ENTITY + Long.toHexString(Rendezvous.hash(topicName));
     }
 
+    /** As {@link #withoutEntity}, for the located messages of one client, on whatever topic name. */
+    public static String ofPublisher(String client) {
+        return withoutEntity("\0" + client);
+    }
+
     /** Whether a key in {@code publications}, which is not empty, stands for an entity. */
     public static boolean isEntity(String key) {
         return key.charAt(0) != NO_ENTITY;

@@ -29,6 +29,10 @@ public enum DropReason {
     PACKET_TOO_LARGE,
     /** Another extension of the broker prevented the delivery. */
     PREVENTED,
+    /** The client has left the message's geofence while the message waited, or no member of a group is inside. */
+    OUTSIDE_GEOFENCE,
+    /** The client's geofences and content filters have used up its share of the edge's time. */
+    TOO_COSTLY,
     /** The shared subscription has no member left. */
     GROUP_GONE,
     /** Kafka did not acknowledge a publication that was rerouted to another member of a shared subscription. */

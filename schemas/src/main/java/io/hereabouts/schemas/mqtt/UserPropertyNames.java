@@ -1,31 +1,100 @@
 package io.hereabouts.schemas.mqtt;
 
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The names of the user properties that carry Hereabouts over MQTT 5. All are reserved: those that only the broker
- * sends are stripped when a client sends them.
- *
- * @param neighborhood SUBSCRIBE: the descriptor as JSON
- * @param neighborhoodId SUBSCRIBE, UNSUBSCRIBE: an id that the client chose; PUBLISH to the client: one for each
- *     neighborhood that matched
- * @param entity PUBLISH: id of the physical entity whose state this is
- * @param publicationId PUBLISH to the client: the same in duplicates, for deduplication
+ * The names of the user properties that carry Hereabouts over MQTT 5. Those that only the broker sends are stripped
+ * when a client sends them. Immutable.
  */
-public record UserPropertyNames(String neighborhood, String neighborhoodId, String entity, String publicationId) {
+public final class UserPropertyNames {
 
-    /** The names of the specification. */
-    public static final UserPropertyNames DEFAULT =
-            new UserPropertyNames("neighborhood", "neighborhood-id", "entity", "publication-id");
+    /** The names without a prefix. */
+    public static final UserPropertyNames DEFAULT = new UserPropertyNames("");
+
+    private final String prefix;
+
+    // kept, since these are needed for each publication
+    private final String entity;
+    private final String location;
+    private final String geofence;
+    private final String neighborhoodId;
+    private final String geofenceId;
+    private final String publicationId;
+
+    /**
+     * @param prefix of all names, {@code mqtt.property-prefix}; may be empty
+     * @throws IllegalArgumentException if it has white space or a control character
+     */
+    public UserPropertyNames(String prefix) {
+        if (prefix.chars().anyMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c))) {
+            throw new IllegalArgumentException(
+                    "mqtt.property-prefix is '" + prefix + "', expected no white space or control character");
+        }
+        this.prefix = prefix;
+        this.entity = prefix + "entity";
+        this.location = prefix + "location";
+        this.geofence = prefix + "geofence";
+        this.neighborhoodId = prefix + "neighborhood-id";
+        this.geofenceId = prefix + "geofence-id";
+        this.publicationId = prefix + "publication-id";
+    }
+
+    public String prefix() {
+        return prefix;
+    }
+
+    /** PUBLISH: id of the physical entity whose state this is. */
+    public String entity() {
+        return entity;
+    }
+
+    /** CONNECT, PUBLISH: where the client is, or the entity. */
+    public String location() {
+        return location;
+    }
+
+    /** SUBSCRIBE: where publishers must be; PUBLISH: where subscribers must be. */
+    public String geofence() {
+        return geofence;
+    }
+
+    /** SUBSCRIBE: the descriptor as JSON. */
+    public String neighborhood() {
+        return prefix + "neighborhood";
+    }
+
+    /** SUBSCRIBE: a CEL expression. */
+    public String contentFilter() {
+        return prefix + "content-filter";
+    }
+
+    /** SUBSCRIBE, UNSUBSCRIBE: a name that the client chose; PUBLISH to the client: one for each that matched. */
+    public String neighborhoodId() {
+        return neighborhoodId;
+    }
+
+    /** In place of {@link #neighborhoodId}, with the same rules. */
+    public String geofenceId() {
+        return geofenceId;
+    }
+
+    /** PUBLISH to the client: the same in duplicates, for deduplication. */
+    public String publicationId() {
+        return publicationId;
+    }
 
     /** SUBACK: how many entities the neighborhood has. Clients may use the name in other packets. */
-    public static final String ENTITIES = "entities";
+    public String entities() {
+        return prefix + "entities";
+    }
 
-    public UserPropertyNames {
-        List<String> names = List.of(neighborhood, neighborhoodId, entity, publicationId);
-        if (names.stream().anyMatch(String::isBlank)
-                || names.stream().distinct().count() != names.size()) {
-            throw new IllegalArgumentException("user property names must differ and not be blank: " + names);
-        }
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof UserPropertyNames that && prefix.equals(that.prefix);
+    }
+
+    @Override
+    public int hashCode() {
+        return prefix.hashCode();
     }
 }

@@ -1,17 +1,27 @@
 package io.hereabouts.schemas.record;
 
 import io.hereabouts.schemas.avro.Publication;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the first field of a framed publication, the topic name, and nothing else: the router's hot path. The topic
- * name is first in every schema of a publication, the retired and the next ones included. No state.
+ * Reads topic name, location and geofence of a framed publication, and nothing else: the router's hot path. They are
+ * first in every schema of a publication, the retired and the next ones included. No state.
  */
 public final class PublicationBytes {
 
     /** True at each schema id of a publication. */
     private static final boolean[] IDS =
             SchemaIds.TABLE.idsOf(Publication.getClassSchema().getFullName());
+
+    /** Avro's index 1 of a union: the value is not null. */
+    private static final byte PRESENT = 2;
+
+    private static final int LOCATION_BYTES = 2 * Double.BYTES;
+    private static final VarHandle DOUBLE =
+            MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
     private PublicationBytes() {}
 
@@ -57,5 +67,31 @@ public final class PublicationBytes {
     public static String topic(byte[] framed) throws UndecodableException {
         long range = topicRange(framed);
         return new String(framed, (int) (range >>> 32), (int) range, StandardCharsets.UTF_8);
+    }
+
+    /** Whether it has a location, given its {@link #topicRange}. */
+    public static boolean isLocated(byte[] framed, long topicRange) {
+        int at = end(topicRange);
+        return at + LOCATION_BYTES < framed.length && framed[at] == PRESENT;
+    }
+
+    /** The longitude of one that {@link #isLocated}; not checked. */
+    public static double lon(byte[] framed, long topicRange) {
+        return (double) DOUBLE.get(framed, end(topicRange) + 1);
+    }
+
+    /** The latitude of one that {@link #isLocated}; not checked. */
+    public static double lat(byte[] framed, long topicRange) {
+        return (double) DOUBLE.get(framed, end(topicRange) + 1 + Double.BYTES);
+    }
+
+    /** Whether it has a geofence, given its {@link #topicRange}. */
+    public static boolean isFenced(byte[] framed, long topicRange) {
+        int at = end(topicRange) + 1 + (isLocated(framed, topicRange) ? LOCATION_BYTES : 0);
+        return at < framed.length && framed[at] == PRESENT;
+    }
+
+    private static int end(long range) {
+        return (int) (range >>> 32) + (int) range;
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.record;
 
+import io.hereabouts.schemas.avro.Publication;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.avro.Schema;
@@ -37,10 +38,17 @@ final class SchemaTable {
         }
         Schema current = currentOf(schema);
         requireReadable(id, kind, current, schema);
-        if (!current.getFields().get(0).name().equals(schema.getFields().get(0).name())) {
-            throw new IllegalArgumentException("schema id " + id + " (" + kind + ") begins with '"
-                    + schema.getFields().get(0).name() + "', expected '"
-                    + current.getFields().get(0).name() + "' as in the current " + current.getName());
+        // routers read these without the schema
+        int fixed = current.equals(Publication.getClassSchema()) ? 3 : 1;
+        for (int i = 0; i < fixed; i++) {
+            if (!current.getFields()
+                    .get(i)
+                    .name()
+                    .equals(schema.getFields().get(i).name())) {
+                throw new IllegalArgumentException("schema id " + id + " (" + kind + ") begins with '"
+                        + schema.getFields().get(i).name() + "', expected '"
+                        + current.getFields().get(i).name() + "' as in the current " + current.getName());
+            }
         }
     }
 

@@ -111,6 +111,9 @@ public interface StackSettings {
         @WithDefault("false")
         boolean proxyProtocol();
 
+        /** Put before the names of all user properties of Hereabouts. */
+        Optional<String> propertyPrefix();
+
         /** Where the broker keeps messages without entity; sessions are in Kafka in any case. */
         @WithDefault("file")
         Persistence persistence();
@@ -237,6 +240,9 @@ public interface StackSettings {
         /** Memory for retained publications about entities, in bytes; beyond it no more of them are retained. */
         @WithDefault("67108864")
         long retainedBytes();
+
+        /** For so long after its receipt the location of a client counts; absent: for ever. */
+        Optional<Duration> locationMaxAge();
 
         /** Refuse a PUBLISH whose entity the world model does not know, with 0x83. */
         @WithDefault("false")

@@ -66,7 +66,8 @@ final class Records {
                         number(r),
                         integer(r),
                         list(r, () -> new FilterPosition(integer(r), number(r))),
-                        integer(r));
+                        integer(r),
+                        null);
             case SchemaIds.APPLIED -> new Applied(integer(r), integer(r), number(r), number(r));
             case SchemaIds.ENTITY -> new Entity(number(r), list(r, () -> text(r)), r.nextBoolean() ? null : bytes(r));
             case SchemaIds.STORED_SUBSCRIPTION ->
@@ -75,6 +76,9 @@ final class Records {
                         text(r),
                         text(r),
                         text(r),
+                        false,
+                        "",
+                        "",
                         integer(r),
                         r.nextBoolean(),
                         r.nextBoolean(),
@@ -92,6 +96,7 @@ final class Records {
                         text(r),
                         r.nextBoolean(),
                         list(r, () -> new ReceivedPublish(integer(r), text(r), r.nextBoolean())),
+                        null,
                         r.nextBoolean() ? null : queue(r));
             case SchemaIds.QUEUE_PAGE -> new QueuePage(list(r, () -> copyKind(r)), list(r, () -> copy(r)));
             case SchemaIds.EDGE_CHECKPOINT ->
@@ -107,7 +112,7 @@ final class Records {
                         list(r, () -> new GroupFailover(text(r), number(r), number(r))));
             case SchemaIds.EDGE_REMOVAL -> new EdgeRemoval(text(r), text(r));
             case SchemaIds.NEIGHBORHOOD_STATUS ->
-                new NeighborhoodStatus(text(r), number(r), integer(r), list(r, () -> text(r)), text(r), text(r));
+                new NeighborhoodStatus(text(r), number(r), integer(r), list(r, () -> text(r)), text(r), text(r), null);
             case SchemaIds.PARTITION_EXPANSION_STATE ->
                 new PartitionExpansionState(integer(r), integer(r), integer(r), integer(r), r.nextBoolean());
             default -> throw new IllegalArgumentException("kind " + kind);
@@ -134,6 +139,7 @@ final class Records {
                 integer(r),
                 integer(r),
                 list(r, () -> text(r)),
+                List.of(),
                 list(r, () -> integer(r)),
                 r.nextBoolean() ? RetainFlag.CLEARED : RetainFlag.RETAINED,
                 list(r, () -> text(r)));
@@ -150,6 +156,8 @@ final class Records {
     static Publication publication(SplittableRandom r) {
         return new Publication(
                 "t" + text(r),
+                null,
+                null,
                 text(r),
                 text(r),
                 text(r),

@@ -28,7 +28,8 @@ public record Ack(int code, String reason) {
         return code < 0 || code >= 0x80;
     }
 
-    static Ack of(Throwable failure) {
+    /** What the failure of a request says. */
+    public static Ack of(Throwable failure) {
         Throwable cause = failure;
         while (!(cause instanceof Mqtt5MessageException) && cause.getCause() != null) {
             cause = cause.getCause();

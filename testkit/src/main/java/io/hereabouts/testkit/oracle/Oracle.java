@@ -2,6 +2,8 @@ package io.hereabouts.testkit.oracle;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Quantifier;
@@ -18,6 +20,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import net.sf.geographiclib.Geodesic;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.io.ParseException;
@@ -32,6 +36,7 @@ public final class Oracle {
 
     private final Map<String, PhysicalEntity> world = new LinkedHashMap<>();
     private final List<Active> subscriptions = new ArrayList<>();
+    private final Map<String, Location> locations = new ConcurrentHashMap<>();
 
     /**
      * @param entities the world; ids must differ
@@ -52,11 +57,31 @@ public final class Oracle {
         }
     }
 
+    /** The client is there from now on. */
+    public void locate(String client, Location location) {
+        locations.put(client, location);
+    }
+
+    private static boolean covers(@Nullable Circle geofence, @Nullable Location location) {
+        return geofence == null
+                || (location != null
+                        && Geodesic.WGS84.Inverse(
+                                                geofence.center().lat(),
+                                                geofence.center().lon(),
+                                                location.lat(),
+                                                location.lon())
+                                        .s12
+                                <= geofence.metres());
+    }
+
     /** The copies that one publication should become, by client. */
     public List<Expected> expect(Published publication) {
         Map<String, List<Subscribed>> matching = new TreeMap<>();
         for (Active active : subscriptions) {
-            if (active.matches(publication)) {
+            if (active.matches(publication)
+                    && covers(
+                            publication.geofence(),
+                            locations.get(active.subscription().client()))) {
                 Subscribed s = active.subscription();
                 matching.computeIfAbsent(s.client(), c -> new ArrayList<>()).add(s);
             }
@@ -67,7 +92,7 @@ public final class Oracle {
             int qos = 0;
             for (Subscribed s : of) {
                 qos = Math.max(qos, s.qos());
-                if (s.descriptor() != null) {
+                if (!s.neighborhoodId().isEmpty()) {
                     ids.add(s.neighborhoodId());
                 }
             }
@@ -167,6 +192,7 @@ public final class Oracle {
         boolean matches(Published p) {
             return !(subscription.noLocal() && subscription.client().equals(p.publisher()))
                     && (entities == null || (p.entity() != null && entities.contains(p.entity())))
+                    && covers(subscription.geofence(), p.location())
                     && Topics.matches(subscription.topicFilter(), p.topic());
         }
     }

@@ -1,5 +1,6 @@
 package io.hereabouts.testkit.oracle;
 
+import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param descriptor null for a plain subscription
  * @param noLocal do not send the client what it published itself
  * @param qos maximum QoS, 0, 1 or 2
+ * @param geofence where publications must be
  */
 public record Subscribed(
         String client,
@@ -19,10 +21,22 @@ public record Subscribed(
         String neighborhoodId,
         @Nullable NeighborhoodDescriptor descriptor,
         boolean noLocal,
-        int qos) {
+        int qos,
+        @Nullable Circle geofence) {
+
+    /** One without a geofence. */
+    public Subscribed(
+            String client,
+            String topicFilter,
+            String neighborhoodId,
+            @Nullable NeighborhoodDescriptor descriptor,
+            boolean noLocal,
+            int qos) {
+        this(client, topicFilter, neighborhoodId, descriptor, noLocal, qos, null);
+    }
 
     public Subscribed {
-        if (neighborhoodId.isEmpty() != (descriptor == null)) {
+        if (neighborhoodId.isEmpty() != (descriptor == null && geofence == null)) {
             throw new IllegalArgumentException("neighborhood-id and descriptor belong together: " + neighborhoodId);
         }
     }
@@ -36,5 +50,10 @@ public record Subscribed(
     public static Subscribed neighborhood(
             String client, String topicFilter, String neighborhoodId, NeighborhoodDescriptor descriptor, int qos) {
         return new Subscribed(client, topicFilter, neighborhoodId, descriptor, false, qos);
+    }
+
+    /** A subscription with a geofence, which the client names by {@code neighborhood-id}. */
+    public static Subscribed fenced(String client, String topicFilter, String id, Circle geofence, int qos) {
+        return new Subscribed(client, topicFilter, id, null, false, qos, geofence);
     }
 }

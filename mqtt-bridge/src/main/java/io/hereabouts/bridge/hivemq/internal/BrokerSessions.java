@@ -2,6 +2,7 @@ package io.hereabouts.bridge.hivemq.internal;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.hivemq.extension.sdk.api.packets.general.Qos;
+import com.hivemq.extension.sdk.api.services.publish.RetainedMessageStore;
 import com.hivemq.extension.sdk.api.services.session.ClientService;
 import com.hivemq.extension.sdk.api.services.subscription.TopicSubscription;
 import com.hivemq.extensions.ListenableFutureConverter;
@@ -9,6 +10,7 @@ import com.hivemq.extensions.services.subscription.TopicSubscriptionImpl;
 import com.hivemq.persistence.clientqueue.ClientQueuePersistence;
 import com.hivemq.persistence.clientsession.ClientSessionPersistence;
 import com.hivemq.persistence.clientsession.PendingWillMessages;
+import com.hivemq.persistence.retained.RetainedMessagePersistence;
 import io.hereabouts.bridge.subscription.Subscription;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
@@ -24,9 +26,11 @@ public final class BrokerSessions {
 
     private final ClientSessionPersistence sessions;
     private final ClientQueuePersistence queues;
+    private final RetainedMessagePersistence retained;
 
     /** The sessions behind this service. */
-    public BrokerSessions(ClientService service) {
+    public BrokerSessions(ClientService service, RetainedMessageStore store) {
+        this.retained = (RetainedMessagePersistence) Fields.get(store, "retainedMessagePersistence");
         this.sessions = (ClientSessionPersistence) Fields.get(service, "clientSessionPersistence");
         this.queues = (ClientQueuePersistence) Fields.get(sessions, "clientQueuePersistence");
     }
@@ -62,6 +66,14 @@ public final class BrokerSessions {
                 options.retainAsPublished(),
                 options.noLocal(),
                 options.identifier());
+    }
+
+    /** Removes the retained message of a topic name unless it is later than this; completes with whether it is. */
+    public CompletableFuture<Boolean> removeRetained(String topic, long upTo) {
+        return adapt(retained.get(topic))
+                .thenCompose(found -> found == null || found.getTimestamp() > upTo
+                        ? CompletableFuture.completedFuture(found != null)
+                        : adapt(retained.remove(topic)).thenApply(removed -> false));
     }
 
     private static <T> CompletableFuture<T> adapt(ListenableFuture<T> future) {

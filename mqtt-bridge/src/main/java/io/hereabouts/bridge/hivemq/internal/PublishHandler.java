@@ -46,7 +46,7 @@ final class PublishHandler extends ChannelDuplexHandler {
     private static final class Answer {
         final int packetId;
         final long since = System.nanoTime();
-        final CompletableFuture<Void> ready;
+        CompletableFuture<Void> ready;
 
         /** Null until HiveMQ has answered. */
         @Nullable
@@ -127,7 +127,7 @@ final class PublishHandler extends ChannelDuplexHandler {
         }
         PublishIntake.Outcome outcome = Objects.requireNonNull(intake).received(new PublishPacketImpl(publish));
         if (outcome instanceof PublishIntake.ToBroker toBroker) {
-            toBroker(ctx, without(toBroker.stripped(), publish));
+            toBroker(ctx, without(toBroker.stripped(), publish), toBroker.after());
         } else if (publish.getQoS() == QoS.AT_MOST_ONCE) {
             return;
         } else if (outcome instanceof PublishIntake.Taken taken) {
@@ -147,10 +147,10 @@ final class PublishHandler extends ChannelDuplexHandler {
         }
     }
 
-    private void toBroker(ChannelHandlerContext ctx, PUBLISH publish) {
+    private void toBroker(ChannelHandlerContext ctx, PUBLISH publish, CompletableFuture<Void> after) {
         int packetId = publish.getPacketIdentifier();
         if (publish.getQoS() != QoS.AT_MOST_ONCE) {
-            Answer answer = new Answer(packetId, DONE, null);
+            Answer answer = new Answer(packetId, after, null);
             answers.add(answer);
             ofBroker.put(packetId, answer);
         }
@@ -177,23 +177,29 @@ final class PublishHandler extends ChannelDuplexHandler {
                 .build();
     }
 
-    /** MQTT 3 has no reason codes, and MQTT 5 allows some only in a DISCONNECT. */
     private void refuse(ChannelHandlerContext ctx, PUBLISH publish, PublishIntake.Refused refused) {
         int packetId = publish.getPacketIdentifier();
-        Mqtt5PubAckReasonCode code =
-                Mqtt5PubAckReasonCode.fromCode(refused.code().code());
-        if (code == null || ClientConnectionContext.of(ctx.channel()).getProtocolVersion() != ProtocolVersion.MQTTv5) {
+        Object packet = refusal(ctx, packetId, publish.getQoS() == QoS.AT_LEAST_ONCE, refused.code(), refused.reason());
+        if (packet == null) {
             drain(refused.code(), refused.reason());
-            return;
+        } else {
+            answers.add(new Answer(packetId, refused.after(), packet));
+        }
+    }
+
+    /**
+     * Null if no acknowledgement can say it: MQTT 3 has no reason codes, and MQTT 5 allows some only in a DISCONNECT.
+     */
+    private static @Nullable Object refusal(
+            ChannelHandlerContext ctx, int packetId, boolean isPuback, ReasonCode reasonCode, String reason) {
+        Mqtt5PubAckReasonCode code = Mqtt5PubAckReasonCode.fromCode(reasonCode.code());
+        if (code == null || ClientConnectionContext.of(ctx.channel()).getProtocolVersion() != ProtocolVersion.MQTTv5) {
+            return null;
         }
         Mqtt5UserProperties none = Mqtt5UserProperties.NO_USER_PROPERTIES;
-        answers.add(new Answer(
-                packetId,
-                refused.after(),
-                publish.getQoS() == QoS.AT_LEAST_ONCE
-                        ? new PUBACK(packetId, code, refused.reason(), none)
-                        : new PUBREC(
-                                packetId, Mqtt5PubRecReasonCode.fromCode(code.getCode()), refused.reason(), none)));
+        return isPuback
+                ? new PUBACK(packetId, code, reason, none)
+                : new PUBREC(packetId, Mqtt5PubRecReasonCode.fromCode(code.getCode()), reason, none);
     }
 
     @Override
@@ -231,7 +237,10 @@ final class PublishHandler extends ChannelDuplexHandler {
         if (next == null && closing != null) {
             closing.run();
         } else if (next != null && next.ready.isCompletedExceptionally()) {
-            fail(next.ready.handle((done, failure) -> brief(failure)).join());
+            failed(
+                    ctx,
+                    next,
+                    next.ready.handle((done, failure) -> cause(failure)).join());
         } else if (next != null && next.packet != null && !next.equals(awaited)) {
             await(ctx, next);
         }
@@ -273,9 +282,23 @@ final class PublishHandler extends ChannelDuplexHandler {
         closing.run();
     }
 
-    private static String brief(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+    private void failed(ChannelHandlerContext ctx, Answer answer, Throwable cause) {
+        String reason =
+                Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+        if (!(cause instanceof PublishIntake.RefusedLaterException refused)) {
+            fail(reason);
+            return;
+        }
+        answer.packet = refusal(ctx, answer.packetId, answer.packet instanceof PUBACK, refused.code, reason);
+        answer.ready = DONE;
+        if (answer.packet == null) {
+            answers.clear();
+            closing = () -> disconnect.accept(refused.code, reason);
+        }
+        answer(ctx);
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

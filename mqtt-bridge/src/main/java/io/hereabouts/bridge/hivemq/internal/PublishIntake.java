@@ -11,8 +11,10 @@ public interface PublishIntake {
     /** What becomes of a PUBLISH. */
     sealed interface Outcome {}
 
-    /** HiveMQ delivers and acknowledges it, without the user properties that have these names. */
-    record ToBroker(List<String> stripped) implements Outcome {}
+    /**
+     * HiveMQ delivers and acknowledges it, without the user properties that have these names; not before {@code after}.
+     */
+    record ToBroker(List<String> stripped, CompletableFuture<Void> after) implements Outcome {}
 
     /** It is acknowledged when this completes; if that fails or takes too long, the client is disconnected. */
     record Taken(CompletableFuture<Void> stored) implements Outcome {}
@@ -24,6 +26,18 @@ public interface PublishIntake {
      * @param after what the answer waits for
      */
     record Refused(ReasonCode code, String reason, CompletableFuture<Void> after) implements Outcome {}
+
+    /** If {@link Taken#stored} fails with this, the PUBLISH is answered as if it had been {@link Refused}. */
+    final class RefusedLaterException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        final ReasonCode code;
+
+        public RefusedLaterException(ReasonCode code, String reason) {
+            super(reason, null, false, false);
+            this.code = code;
+        }
+    }
 
     Outcome received(PublishPacket publish);
 

@@ -21,9 +21,11 @@ import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.delivery.Outbox;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.ScriptedLog;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -63,10 +65,11 @@ class DeliveryHandlerTest {
         Recipient recipient = new Recipient("c", qos, List.of(), List.of(), RetainFlag.CLEARED, null);
         return new Outbound.Publish(
                 recipient,
-                new Message("car", ScriptedLog.publication("id", qos, 0), 0),
+                new Message("car", ScriptedLog.publication("id", qos, 0), 0, null, null),
                 packetId,
                 false,
-                Long.MAX_VALUE);
+                Long.MAX_VALUE,
+                UserPropertyNames.DEFAULT);
     }
 
     @Test
@@ -78,11 +81,18 @@ class DeliveryHandlerTest {
                 .setCorrelationData(ByteBuffer.wrap(new byte[] {1}))
                 .setUserProperties(List.of(new UserProperty("k", "1")))
                 .build();
-        Recipient recipient = new Recipient("c", 1, List.of("n"), List.of(3, 4), RetainFlag.RETAINED, null);
+        Recipient recipient = new Recipient(
+                "c", 1, List.of(new Constraint.Name("n", false)), List.of(3, 4), RetainFlag.RETAINED, null);
         AtomicBoolean reported = new AtomicBoolean();
 
         handler.send(
-                List.of(new Outbound.Publish(recipient, new Message("car", publication, 0), FIRST, true, 60_000)),
+                List.of(new Outbound.Publish(
+                        recipient,
+                        new Message("car", publication, 0, null, null),
+                        FIRST,
+                        true,
+                        60_000,
+                        UserPropertyNames.DEFAULT)),
                 () -> reported.set(true));
 
         PUBLISH written = channel.readOutbound();

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PublishHandlerTest {
 
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
-    private static final PublishIntake.Outcome TO_BROKER = new PublishIntake.ToBroker(List.of());
+    private static final PublishIntake.Outcome TO_BROKER = new PublishIntake.ToBroker(List.of(), DONE);
 
     private final CompletableFuture<Void> kafka = new CompletableFuture<>();
     private final Deque<PublishIntake.Outcome> outcomes = new ArrayDeque<>();
@@ -63,7 +63,7 @@ class PublishHandlerTest {
     @Test
     void shouldStripReservedUserPropertiesForTheBroker() {
         MqttUserProperty own = new MqttUserProperty("k", "1");
-        outcomes.add(new PublishIntake.ToBroker(List.of("reserved")));
+        outcomes.add(new PublishIntake.ToBroker(List.of("reserved"), DONE));
 
         channel.writeInbound(publish(QoS.AT_LEAST_ONCE, 9, new MqttUserProperty("reserved", "x"), own));
 

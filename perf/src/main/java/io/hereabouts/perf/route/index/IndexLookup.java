@@ -1,5 +1,6 @@
 package io.hereabouts.perf.route.index;
 
+import io.hereabouts.perf.harness.Heap;
 import io.hereabouts.perf.harness.MeasurementException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -1,5 +1,6 @@
 package io.hereabouts.perf.route.index;
 
+import io.hereabouts.perf.harness.Heap;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;

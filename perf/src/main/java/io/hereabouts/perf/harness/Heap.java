@@ -1,16 +1,16 @@
-package io.hereabouts.perf.route.index;
+package io.hereabouts.perf.harness;
 
 import java.lang.management.ManagementFactory;
 
 /** Measures heap usage. No state. */
-final class Heap {
+public final class Heap {
 
     private static final int COLLECTIONS = 3;
 
     private Heap() {}
 
     /** Bytes that are used after full collections, with their headers, slack and whatever else no formula knows of. */
-    static long used() {
+    public static long used() {
         for (int i = 0; i < COLLECTIONS; i++) {
             System.gc();
         }

@@ -1,4 +1,4 @@
-package io.hereabouts.resolver.world;
+package io.hereabouts.model.geofence;
 
 import io.hereabouts.model.entity.Antimeridian;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import org.locationtech.jts.index.hprtree.HilbertEncoder;
  * of curvature, a(1-e²) at the equator. On the way one metre is at most 1 / (a cos φmax) of longitude, for the prime
  * vertical radius of curvature is at least a.
  */
-final class NearBoxes {
+public final class NearBoxes {
 
     private static final double EQUATORIAL_RADIUS = 6_378_137.0;
     private static final double MIN_MERIDIONAL_RADIUS = 6_335_439.0;
@@ -29,7 +29,7 @@ final class NearBoxes {
     private NearBoxes() {}
 
     /** One box, or two if it reaches over the antimeridian. */
-    static List<Envelope> around(Envelope box, double metres) {
+    public static List<Envelope> around(Envelope box, double metres) {
         if (metres == 0) {
             // what is on the antimeridian is at both ends of the map
             return List.of(Antimeridian.isReachedBy(box) ? new Envelope(-180, 180, box.getMinY(), box.getMaxY()) : box);
@@ -61,7 +61,7 @@ final class NearBoxes {
      * Fewer boxes that cover these, with at most twice the sum of their areas: so that an index is not asked for a
      * place many times.
      */
-    static List<Envelope> merged(List<Envelope> boxes) {
+    public static List<Envelope> merged(List<Envelope> boxes) {
         if (boxes.size() <= 1) {
             return boxes;
         }
@@ -82,7 +82,7 @@ final class NearBoxes {
     }
 
     /** At most so many boxes that cover these, however large that makes them. */
-    static List<Envelope> atMost(int count, List<Envelope> boxes) {
+    public static List<Envelope> atMost(int count, List<Envelope> boxes) {
         if (boxes.size() <= count) {
             return boxes;
         }

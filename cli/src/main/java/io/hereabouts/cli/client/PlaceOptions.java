@@ -1,0 +1,51 @@
+package io.hereabouts.cli.client;
+
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** {@code --location} and {@code --geofence}. They are checked here, since a refusal at QoS 0 would be silent. */
+final class PlaceOptions {
+
+    @Option(
+            names = "--location",
+            paramLabel = "POINT",
+            description = "where the client or the entity is: 'POINT (lon lat)', GeoJSON or geo:lat,lon")
+    private @Nullable String location;
+
+    @Option(
+            names = "--geofence",
+            paramLabel = "FENCE",
+            description =
+                    "where the other side must be: WKT, GeoJSON, 'CIRCLE (lon lat, metres)', 'AROUND (metres)' or a file")
+    private @Nullable String geofence;
+
+    Optional<String> location() throws InputException {
+        String text = location;
+        if (text != null) {
+            InputException.checked("--location: ", () -> GeofenceCodec.readLocation(text));
+        }
+        return Optional.ofNullable(text).map(DescriptorParser::onOneLine);
+    }
+
+    Optional<String> geofence() throws InputException {
+        if (geofence == null) {
+            return Optional.empty();
+        }
+        try {
+            // every geofence has a bracket
+            boolean isFile = !geofence.contains("(") && !geofence.contains("{");
+            String text = DescriptorParser.onOneLine(isFile ? Files.readString(Path.of(geofence)) : geofence);
+            InputException.checked("--geofence: ", () -> GeofenceCodec.readSent(text));
+            return Optional.of(text);
+        } catch (IOException e) {
+            throw InputException.unreadable("--geofence " + geofence, e);
+        }
+    }
+}

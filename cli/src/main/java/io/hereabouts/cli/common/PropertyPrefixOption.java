@@ -1,0 +1,19 @@
+package io.hereabouts.cli.common;
+
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import picocli.CommandLine.Option;
+
+/** {@code --property-prefix}, for commands that are MQTT clients of an edge. */
+public final class PropertyPrefixOption {
+
+    @Option(
+            names = "--property-prefix",
+            paramLabel = "PREFIX",
+            defaultValue = "${env:HEREABOUTS_MQTT_PROPERTY_PREFIX:-}",
+            description = "the edge's mqtt.property-prefix")
+    private String prefix = "";
+
+    public UserPropertyNames names() throws InputException {
+        return InputException.checked("", () -> new UserPropertyNames(prefix));
+    }
+}

@@ -1,0 +1,17 @@
+package io.hereabouts.model.geofence;
+
+import java.util.List;
+import org.locationtech.jts.geom.Envelope;
+
+/** A fixed part of the Earth's surface, with its border. Immutable and thread-safe, with value equality. */
+public sealed interface Area extends Geofence permits Circle, Polygons {
+
+    /** Whether the location is inside or on the border. */
+    boolean covers(Location location);
+
+    /** One or two boxes in lon/lat, within ±180 and ±90, that together hold every location that it covers. */
+    List<Envelope> boxes();
+
+    /** Whether {@link #covers} takes some nanoseconds, nearly wherever the location is. */
+    boolean isCheap();
+}

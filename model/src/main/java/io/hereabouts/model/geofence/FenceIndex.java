@@ -1,0 +1,171 @@
+package io.hereabouts.model.geofence;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
+
+/**
+ * Finds the areas that may cover a location: a hierarchical grid. A box is listed in the cells that it meets, at most
+ * three by three, on the level whose cells are half as large as it is; so a country costs what a street does. Adding
+ * and removing take constant time. A lookup reads one cell on each level in use. Not thread-safe.
+ *
+ * @param <T> what an area stands for
+ */
+public final class FenceIndex<T> {
+
+    /** Degrees; above the rounding of a bound, so that a location is never in both boxes of an area. */
+    private static final double MIN_GAP = 0.001;
+
+    private static final int BOUNDS = 4;
+
+    /** Bounds are kept in these parts of a degree, about 3 cm: 360° fit an {@code int}. */
+    private static final double STEPS = 1 << 22;
+
+    /** An area's place in the index. */
+    public static final class Entry<T> {
+        private final Cell<T> cell;
+        /** Its place in another cell. */
+        private final @Nullable Entry<T> next;
+
+        private int slot;
+
+        private Entry(Cell<T> cell, @Nullable Entry<T> next) {
+            this.cell = cell;
+            this.next = next;
+            this.slot = cell.size;
+        }
+    }
+
+    /** Parallel arrays, so that a lookup follows few references. */
+    private static final class Cell<T> {
+        final long key;
+        final int level;
+        int size;
+        /** West, east, south and north of each box. */
+        int[] bounds = new int[BOUNDS];
+
+        @Nullable
+        Object[] values = new Object[1];
+
+        @Nullable
+        Entry<?>[] entries = new Entry<?>[1];
+
+        Cell(long key, int level) {
+            this.key = key;
+            this.level = level;
+        }
+
+        Entry<T> add(Envelope box, T value, @Nullable Entry<T> next) {
+            if (size == values.length) {
+                values = Arrays.copyOf(values, size + size / 2 + 1);
+                entries = Arrays.copyOf(entries, values.length);
+                bounds = Arrays.copyOf(bounds, BOUNDS * values.length);
+            }
+            // rounding keeps the order, and a location is rounded in the same way
+            bounds[size * BOUNDS] = steps(box.getMinX());
+            bounds[size * BOUNDS + 1] = steps(box.getMaxX());
+            bounds[size * BOUNDS + 2] = steps(box.getMinY());
+            bounds[size * BOUNDS + 3] = steps(box.getMaxY());
+            Entry<T> entry = new Entry<>(this, next);
+            values[size] = value;
+            entries[size++] = entry;
+            return entry;
+        }
+
+        void remove(int slot) {
+            size--;
+            System.arraycopy(bounds, size * BOUNDS, bounds, slot * BOUNDS, BOUNDS);
+            values[slot] = values[size];
+            entries[slot] = entries[size];
+            Objects.requireNonNull(entries[slot]).slot = slot;
+            values[size] = null;
+            entries[size] = null;
+        }
+
+        /** Tests 64 boxes at a time without a branch, since the processor could not predict one. */
+        @SuppressWarnings("unchecked") // only #add stores values
+        void scan(int lon, int lat, Consumer<T> each) {
+            for (int from = 0; from < size; from += Long.SIZE) {
+                long inside = 0;
+                for (int slot = from; slot < Math.min(size, from + Long.SIZE); slot++) {
+                    int at = slot * BOUNDS;
+                    int signs = (lon - bounds[at])
+                            | (bounds[at + 1] - lon)
+                            | (lat - bounds[at + 2])
+                            | (bounds[at + 3] - lat);
+                    inside |= (long) (~signs >>> 31) << (slot - from);
+                }
+                for (; inside != 0; inside &= inside - 1) {
+                    each.accept((T) Objects.requireNonNull(values[from + Long.numberOfTrailingZeros(inside)]));
+                }
+            }
+        }
+    }
+
+    private final Map<Long, Cell<T>> cells = new HashMap<>(2);
+    private final int[] cellsOfLevel = new int[Grid.FINEST + 1];
+
+    /** Returns what {@link #remove} takes. */
+    public Entry<T> add(Area area, T value) {
+        List<Envelope> boxes = area.boxes();
+        Envelope first = boxes.get(0);
+        if (boxes.size() == 1) {
+            return add(first, value, null);
+        }
+        if (first.distance(boxes.get(1)) > MIN_GAP) {
+            return add(first, value, add(boxes.get(1), value, null));
+        }
+        Envelope both = first.copy();
+        both.expandToInclude(boxes.get(1));
+        return add(both, value, null);
+    }
+
+    private Entry<T> add(Envelope box, T value, @Nullable Entry<T> next) {
+        int level = Grid.levelOf(box);
+        Entry<T> entry = next;
+        for (int column = Grid.column(box.getMinX(), level); column <= Grid.column(box.getMaxX(), level); column++) {
+            for (int row = Grid.row(box.getMinY(), level); row <= Grid.row(box.getMaxY(), level); row++) {
+                entry = cells.computeIfAbsent(Grid.key(level, column, row), key -> {
+                            cellsOfLevel[level]++;
+                            return new Cell<>(key, level);
+                        })
+                        .add(box, value, entry);
+            }
+        }
+        return Objects.requireNonNull(entry);
+    }
+
+    /** Removes an entry that is in this index. */
+    public void remove(Entry<T> first) {
+        for (Entry<T> entry = first; entry != null; entry = entry.next) {
+            Cell<T> cell = entry.cell;
+            cell.remove(entry.slot);
+            if (cell.size == 0) {
+                cells.remove(cell.key);
+                cellsOfLevel[cell.level]--;
+            }
+        }
+    }
+
+    /** Visits, once each, the values of all areas that cover the location, and of some near it. */
+    public void forEachCandidate(Location location, Consumer<T> each) {
+        for (int level = 0; level <= Grid.FINEST; level++) {
+            if (cellsOfLevel[level] > 0) {
+                Cell<T> cell =
+                        cells.get(Grid.key(level, Grid.column(location.lon(), level), Grid.row(location.lat(), level)));
+                if (cell != null) {
+                    cell.scan(steps(location.lon()), steps(location.lat()), each);
+                }
+            }
+        }
+    }
+
+    private static int steps(double degrees) {
+        return (int) (degrees * STEPS);
+    }
+}

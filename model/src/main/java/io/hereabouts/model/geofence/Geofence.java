@@ -1,0 +1,48 @@
+package io.hereabouts.model.geofence;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import java.util.Optional;
+
+/** Where a publisher or a subscriber has to be: a fixed {@link Area}, or one that follows something. Immutable. */
+public sealed interface Geofence permits Area, Geofence.Around, Geofence.OfEntity {
+
+    /**
+     * A circle around the client.
+     *
+     * @param metres finite and not negative
+     */
+    record Around(double metres) implements Geofence {
+        public Around {
+            Circle.checkRadius(metres);
+        }
+
+        /** The circle while the client is there. */
+        public Area at(Location location) {
+            return new Circle(location, metres);
+        }
+    }
+
+    /** The geometry that a physical entity has in the world model. */
+    record OfEntity(EntityId entity) implements Geofence {
+
+        private static final String PREFIX = "ENTITY (";
+
+        /** The one that has this {@link #canonicalText}; empty for another text, such as a descriptor. */
+        public static Optional<OfEntity> ofCanonical(String text) {
+            return text.startsWith(PREFIX) && text.endsWith(")")
+                    ? Optional.of(new OfEntity(EntityId.of(text.substring(PREFIX.length(), text.length() - 1))))
+                    : Optional.empty();
+        }
+
+        /** What stands in the place of a descriptor when an edge asks the resolver for the geometry. */
+        public String canonicalText() {
+            return PREFIX + entity.value() + ")";
+        }
+
+        /** The neighborhood without members by which it asks. */
+        public NeighborhoodId id() {
+            return NeighborhoodId.ofCanonical(canonicalText());
+        }
+    }
+}

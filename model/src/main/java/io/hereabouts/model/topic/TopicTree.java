@@ -1,0 +1,113 @@
+package io.hereabouts.model.topic;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A map from topic filters to values, kept as a tree of their levels, so that a topic name meets only the filters that
+ * match it (MQTT 5.0 §4.7), however many there are. Not thread-safe.
+ */
+public final class TopicTree<V> {
+
+    /** Estimated heap of one level of a topic filter without its text. */
+    private static final int LEVEL_BYTES = 185;
+
+    private static final class Node<V> {
+        final Map<String, Node<V>> children = new HashMap<>(2);
+
+        @Nullable
+        V value;
+    }
+
+    private final Node<V> root = new Node<>();
+    private long bytes;
+
+    /** The value of a topic filter; one is added if there is none. */
+    public V computeIfAbsent(TopicFilter filter, Supplier<V> create) {
+        Node<V> node = root;
+        for (String level : levels(filter)) {
+            node = node.children.computeIfAbsent(level, absent -> {
+                bytes += LEVEL_BYTES + level.length();
+                return new Node<>();
+            });
+        }
+        if (node.value == null) {
+            node.value = create.get();
+        }
+        return node.value;
+    }
+
+    public @Nullable V get(TopicFilter filter) {
+        Node<V> node = root;
+        for (String level : levels(filter)) {
+            node = node.children.get(level);
+            if (node == null) {
+                return null;
+            }
+        }
+        return node.value;
+    }
+
+    public void remove(TopicFilter filter) {
+        remove(root, levels(filter), 0);
+    }
+
+    private void remove(Node<V> node, String[] levels, int depth) {
+        if (depth == levels.length) {
+            node.value = null;
+            return;
+        }
+        Node<V> child = node.children.get(levels[depth]);
+        if (child != null) {
+            remove(child, levels, depth + 1);
+            if (child.value == null && child.children.isEmpty()) {
+                node.children.remove(levels[depth]);
+                bytes -= LEVEL_BYTES + levels[depth].length();
+            }
+        }
+    }
+
+    private static String[] levels(TopicFilter filter) {
+        return filter.value().split("/", -1);
+    }
+
+    /** Visits the values of the topic filters that match a valid topic name. */
+    public void forEachMatching(String topicName, Consumer<V> each) {
+        collect(root, topicName, 0, each);
+    }
+
+    /** @param from where the next level of the name begins; beyond its end if there is none */
+    private static <V> void collect(@Nullable Node<V> node, String name, int from, Consumer<V> each) {
+        if (node == null) {
+            return;
+        }
+        boolean wildcards = from > 0 || name.charAt(0) != '$';
+        if (wildcards) {
+            visit(node.children.get("#"), each);
+        }
+        if (from > name.length()) {
+            visit(node, each);
+            return;
+        }
+        int slash = name.indexOf('/', from);
+        int end = slash < 0 ? name.length() : slash;
+        collect(node.children.get(name.substring(from, end)), name, end + 1, each);
+        if (wildcards) {
+            collect(node.children.get("+"), name, end + 1, each);
+        }
+    }
+
+    private static <V> void visit(@Nullable Node<V> node, Consumer<V> each) {
+        if (node != null && node.value != null) {
+            each.accept(node.value);
+        }
+    }
+
+    /** About how much heap it takes, without the values. */
+    public long heapBytes() {
+        return bytes;
+    }
+}

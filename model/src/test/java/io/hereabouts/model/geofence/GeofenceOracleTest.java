@@ -1,0 +1,185 @@
+package io.hereabouts.model.geofence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.model.entity.GeometryRules;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.DoubleStream;
+import net.sf.geographiclib.Geodesic;
+import net.sf.geographiclib.GeodesicData;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
+
+/** The indexes, the regions and the fast test of a circle against the geodesic distance and JTS' own predicate. */
+class GeofenceOracleTest {
+
+    private static final GeometryFactory FACTORY = new GeometryFactory();
+
+    private Random random = new Random(0);
+
+    /** Often at the antimeridian, a pole or the border of a cell. */
+    private Location anywhere() {
+        double lon =
+                switch (random.nextInt(6)) {
+                    case 0 -> random.nextBoolean() ? 180 : -180;
+                    case 1 -> 45 * random.nextInt(-4, 5);
+                    default -> random.nextDouble(-180, 180);
+                };
+        double lat =
+                switch (random.nextInt(8)) {
+                    case 0 -> random.nextBoolean() ? 90 : -90;
+                    case 1 -> 89.9 + random.nextDouble(0.1);
+                    case 2 -> 0;
+                    default -> random.nextDouble(-90, 90);
+                };
+        return new Location(lon, lat);
+    }
+
+    private Location at(Location from, double metres) {
+        GeodesicData to = Geodesic.WGS84.Direct(from.lat(), from.lon(), random.nextDouble(360), metres);
+        return new Location(to.lon2, to.lat2);
+    }
+
+    /** From 1 m to the whole Earth. */
+    private Area area() {
+        Location center = anywhere();
+        double metres = Math.pow(10, random.nextDouble(7.4));
+        if (random.nextBoolean()) {
+            return new Circle(center, metres);
+        }
+        double degrees = Math.min(80, metres / 111_000);
+        double south = Math.min(center.lat(), 90 - degrees);
+        Geometry box = FACTORY.toGeometry(new Envelope(center.lon(), center.lon() + degrees, south, south + degrees));
+        Geometry hole = box.getCentroid().buffer(degrees / 4, 2);
+        return new Polygons(GeometryRules.canonical(box.difference(hole)));
+    }
+
+    /** On the border, just beside it, or somewhere near. */
+    private Location near(Area area) {
+        if (area instanceof Circle circle) {
+            double[] factors = {0, 1, 0.999_999, 1.000_01, random.nextDouble(2)};
+            return at(circle.center(), Math.min(19_900_000, circle.metres() * factors[random.nextInt(factors.length)]));
+        }
+        Coordinate[] corners = ((Polygons) area).geometry().getCoordinates();
+        Coordinate one = corners[random.nextInt(corners.length)];
+        Coordinate other = random.nextBoolean() ? one : corners[random.nextInt(corners.length)];
+        double lon = (one.x + other.x) / 2;
+        return new Location(Math.abs(lon) == 180 && random.nextBoolean() ? -lon : lon, (one.y + other.y) / 2);
+    }
+
+    private static boolean covers(Area area, Location location) {
+        if (area instanceof Circle circle) {
+            return circle.center().distance(location) <= circle.metres() + 1e-6;
+        }
+        return DoubleStream.of(location.lon(), location.lon() - 360, location.lon() + 360)
+                .anyMatch(lon -> ((Polygons) area)
+                        .geometry()
+                        .intersects(FACTORY.createPoint(new Coordinate(lon, location.lat()))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void shouldFindTheAreasThatCoverALocation(long seed) {
+        random = new Random(seed);
+        FenceIndex<Area> index = new FenceIndex<>();
+        List<Area> areas = new ArrayList<>();
+        List<FenceIndex.Entry<Area>> entries = new ArrayList<>();
+        int hits = 0;
+        for (int step = 0; step < 1_500; step++) {
+            Area added = area();
+            areas.add(added);
+            entries.add(index.add(added, added));
+            if (areas.size() > 100) {
+                int gone = random.nextInt(areas.size());
+                areas.remove(gone);
+                index.remove(entries.remove(gone));
+            }
+            Location location = near(areas.get(random.nextInt(areas.size())));
+
+            List<Area> found = new ArrayList<>();
+            index.forEachCandidate(location, found::add);
+            found.removeIf(area -> !area.covers(location));
+
+            assertThat(found)
+                    .as("at %s", location)
+                    .containsExactlyInAnyOrderElementsOf(areas.stream()
+                            .filter(area -> covers(area, location))
+                            .toList());
+            hits += found.size();
+        }
+        assertThat(hits).isGreaterThan(1_500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void shouldFindTheLocationsInAnArea(long seed) {
+        random = new Random(seed);
+        LocationIndex<Integer> index = new LocationIndex<>();
+        Map<Integer, Location> locations = new HashMap<>();
+        for (int step = 0; step < 1_000; step++) {
+            Area area = area();
+            for (int i = 0; i < 3; i++) {
+                int moved = random.nextInt(100);
+                Location to = near(area);
+                locations.put(moved, to);
+                index.put(moved, to);
+            }
+            int gone = random.nextInt(100);
+            locations.remove(gone);
+            index.remove(gone);
+
+            assertThat(index.candidates(area, 1_000).orElseThrow().stream()
+                            .filter(each -> area.covers(Objects.requireNonNull(index.get(each)))))
+                    .as("in %s", area)
+                    .containsExactlyInAnyOrderElementsOf(locations.entrySet().stream()
+                            .filter(each -> covers(area, each.getValue()))
+                            .map(Map.Entry::getKey)
+                            .toList());
+        }
+        assertThat(index.candidates(new Circle(new Location(0, 0), 3e7), 10)).isEmpty();
+    }
+
+    @Test
+    void shouldRouteEveryLocationOfAnAreaToItsRegion() {
+        for (int i = 0; i < 20_000; i++) {
+            Area area = area();
+            Location location = near(area);
+            NeighborhoodId region = Region.of(area).id();
+
+            assertThat(Region.holds(region, area)).as("%s", area).isTrue();
+            assertThat(regionsAt(location))
+                    .doesNotHaveDuplicates()
+                    .doesNotContain(Region.NOWHERE.id().handle());
+            if (area.covers(location)) {
+                assertThat(regionsAt(location)).as("%s at %s", area, location).contains(region.handle());
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepFrankfurtOutOfTheRegionsOfParis() {
+        Location paris = new Location(2.359708, 48.877366);
+        for (double metres : new double[] {1, 500, 25_000, 100_000}) {
+            assertThat(regionsAt(new Location(8.663124, 50.106732)))
+                    .doesNotContain(Region.of(new Circle(paris, metres)).id().handle());
+        }
+        assertThat(Region.of(new Circle(new Location(180, -17), 500)).level()).isEqualTo(10);
+    }
+
+    private static long[] regionsAt(Location location) {
+        long[] handles = new long[Region.MAX_PER_LOCATION];
+        return Arrays.copyOf(handles, Region.handlesAt(location.lon(), location.lat(), handles));
+    }
+}

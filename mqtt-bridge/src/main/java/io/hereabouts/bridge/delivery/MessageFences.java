@@ -1,0 +1,41 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.bridge.runtime.LruCache;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+
+/** Reads the geofences of messages. The last ones are cached, because publishers repeat them. Thread-safe. */
+public final class MessageFences {
+
+    /** Characters of all cached geofences; polygons take some twenty times as many bytes. */
+    private static final int MAX_CHARACTERS = 1 << 20;
+
+    private static final int ENTRY_CHARACTERS = 100;
+
+    private static final LruCache<String, Geofence> CACHE =
+            new LruCache<>(MAX_CHARACTERS, (text, fence) -> ENTRY_CHARACTERS + text.length());
+
+    private MessageFences() {}
+
+    /**
+     * An {@link Area}, or {@code AROUND}.
+     *
+     * @throws IllegalArgumentException saying what is wrong
+     */
+    public static Geofence read(String text) {
+        Geofence geofence;
+        synchronized (CACHE) {
+            geofence = CACHE.get(text);
+        }
+        if (geofence == null) {
+            geofence = GeofenceCodec.readSent(text);
+            if (geofence instanceof Geofence.OfEntity) {
+                throw new IllegalArgumentException("ENTITY is for subscriptions only");
+            }
+            synchronized (CACHE) {
+                CACHE.put(text, geofence);
+            }
+        }
+        return geofence;
+    }
+}

@@ -1,0 +1,179 @@
+package io.hereabouts.bridge.hivemq;
+
+import com.hivemq.extension.sdk.api.client.ClientContext;
+import com.hivemq.extension.sdk.api.interceptor.publish.PublishOutboundInterceptor;
+import com.hivemq.extension.sdk.api.interceptor.publish.parameter.PublishOutboundInput;
+import com.hivemq.extension.sdk.api.interceptor.publish.parameter.PublishOutboundOutput;
+import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
+import io.hereabouts.bridge.filter.ContentFilter;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.TimeBudget;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Applies a client's content filters to the messages that HiveMQ delivers itself: those without entity and location.
+ * HiveMQ has a subscription with nothing but a content filter under its plain topic filter, and each copy is tested on
+ * its way out. The interceptor is added only to connections that need it. Thread-safe.
+ */
+final class ContentFilterInterceptor implements PublishOutboundInterceptor {
+
+    private final EdgeRuntime runtime;
+    private final HiveMqBroker broker;
+    private final String client;
+    private final ClientContext context;
+    private final TimeBudget budget = new TimeBudget(System.nanoTime());
+
+    /** Those that HiveMQ may have already, and send retained messages for, while the edge does not serve them yet. */
+    private final List<Subscription> requested = new CopyOnWriteArrayList<>();
+
+    /** Empty unless one of the client's has nothing but a content filter. */
+    private volatile List<Subscription> served = List.of();
+
+    private final AtomicBoolean installed = new AtomicBoolean();
+
+    ContentFilterInterceptor(EdgeRuntime runtime, HiveMqBroker broker, String client, ClientContext context) {
+        this.runtime = runtime;
+        this.broker = broker;
+        this.client = client;
+        this.context = context;
+    }
+
+    /** A SUBSCRIBE asks for it; {@link #answered} has to follow. */
+    void requested(Subscription wanted) {
+        if (wanted.constraint().isContentOnly()) {
+            install();
+        }
+        if (installed.get() && !wanted.isHidden()) {
+            requested.add(wanted);
+        }
+    }
+
+    void answered(Collection<Subscription> wanted) {
+        wanted.forEach(requested::remove);
+    }
+
+    /**
+     * Takes the client's subscriptions after a change, and makes HiveMQ's agree: several may have one topic filter
+     * there. For the edge's thread.
+     */
+    CompletionStage<Void> update(SubscriptionTable table) {
+        if (!installed.get() && table.constraintBytes(client) == 0) {
+            return CompletableFuture.completedStage(null);
+        }
+        List<Subscription> before = served;
+        List<Subscription> now =
+                table.ofClient(client).stream().filter(each -> !each.isHidden()).toList();
+        boolean filters = now.stream().anyMatch(each -> each.constraint().isContentOnly());
+        if (filters) {
+            install();
+        }
+        Set<String> kept = Stream.concat(now.stream(), requested.stream())
+                .map(Subscription::brokerFilter)
+                .collect(Collectors.toSet());
+        List<Subscription> gone = before.stream()
+                .filter(each -> !kept.contains(each.brokerFilter()))
+                .toList();
+        // until HiveMQ has dropped them, what it sends for them is still tested
+        served = filters || !gone.isEmpty()
+                ? Stream.concat(now.stream(), gone.stream()).toList()
+                : List.of();
+        List<Subscription> meanwhile = served;
+        return broker.unsubscribe(client, gone)
+                .thenCompose(done -> filters || !before.isEmpty()
+                        ? broker.subscribe(client, now)
+                        : CompletableFuture.completedStage(null))
+                .thenRunAsync(
+                        () -> served = served.equals(meanwhile) ? (filters ? now : List.of()) : served, runtime.loop());
+    }
+
+    private void install() {
+        if (installed.compareAndSet(false, true)) {
+            context.addPublishOutboundInterceptor(this);
+        }
+    }
+
+    /** HiveMQ runs the tasks of one client id one after the other. */
+    @Override
+    public void onOutboundPublish(PublishOutboundInput input, PublishOutboundOutput output) {
+        PublishPacket publish = input.getPublishPacket();
+        UserPropertyNames names = runtime.config().names();
+        // the edge has tested its own, and only they have such properties
+        if (publish.getUserProperties().asList().stream()
+                .anyMatch(property -> PublicationRecords.reserved(names).contains(property.getName()))) {
+            return;
+        }
+        List<Subscription> matching = Stream.concat(requested.stream(), served.stream())
+                .filter(each -> each.topicFilter().matches(publish.getTopic()))
+                .toList();
+        if (matching.stream().noneMatch(Subscription::isConstrained)) {
+            return;
+        }
+        List<Subscription> passed = test(matching, publish);
+        if (passed.isEmpty()) {
+            output.preventPublishDelivery();
+            return;
+        }
+        passed.stream()
+                .flatMap(each -> Stream.ofNullable(each.constraint().id()))
+                .distinct()
+                .forEach(name -> output.getPublishPacket()
+                        .getUserProperties()
+                        .addUserProperty(
+                                name.isGeofenceId() ? names.geofenceId() : names.neighborhoodId(), name.value()));
+        output.getPublishPacket()
+                .setSubscriptionIdentifiers(passed.stream()
+                        .flatMap(each -> Stream.ofNullable(each.options().identifier()))
+                        .distinct()
+                        .toList());
+    }
+
+    private List<Subscription> test(List<Subscription> matching, PublishPacket publish) {
+        var message = new ContentFilter.Input(
+                publish.getTopic(),
+                "",
+                publish.getUserProperties().asList().stream()
+                        .map(each -> new UserProperty(each.getName(), each.getValue()))
+                        .toList(),
+                publish.getPayload().orElse(ByteBuffer.allocate(0)));
+        List<Subscription> passed = new ArrayList<>();
+        boolean skipped = false;
+        budget.spend(-TimeBudget.NANOS_PER_MESSAGE);
+        for (Subscription each : matching) {
+            ContentFilter filter = each.constraint().contentFilter();
+            if (filter != null) {
+                message.prepare(filter);
+            }
+            long begin = System.nanoTime();
+            if (filter != null && !budget.isAvailable(begin)) {
+                skipped = true;
+                continue;
+            }
+            ContentFilter.Verdict verdict = filter == null ? ContentFilter.Verdict.TRUE : message.test(filter);
+            budget.spend(System.nanoTime() - begin);
+            if (verdict == ContentFilter.Verdict.TRUE) {
+                passed.add(each);
+            } else if (verdict == ContentFilter.Verdict.FAILED) {
+                runtime.metrics().filterFailed();
+            }
+        }
+        if (skipped && passed.isEmpty()) {
+            runtime.metrics().dropped(DropReason.TOO_COSTLY, publish.getQos().getQosNumber());
+        }
+        return passed;
+    }
+}

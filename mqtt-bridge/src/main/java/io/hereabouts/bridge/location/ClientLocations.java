@@ -1,0 +1,90 @@
+package io.hereabouts.bridge.location;
+
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.LocationIndex;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The locations of an edge's sessions, by client and by place. They are never logged. Owned by the edge's thread. */
+public final class ClientLocations {
+
+    private final Map<String, LastLocation> last = new HashMap<>();
+
+    /** Only those that are fresh. */
+    private final LocationIndex<String> index = new LocationIndex<>();
+
+    private final NavigableSet<Receipt> receipts =
+            new TreeSet<>(Comparator.comparingLong(Receipt::at).thenComparing(Receipt::client));
+    private final Optional<Duration> maxAge;
+
+    private record Receipt(long at, String client) {}
+
+    /** @param maxAge {@code edge.location-max-age} */
+    public ClientLocations(Optional<Duration> maxAge) {
+        this.maxAge = maxAge;
+    }
+
+    /** Sets the client's location; null clears it. */
+    public void put(String client, @Nullable LastLocation next, long now) {
+        LastLocation before = next == null ? last.remove(client) : last.put(client, next);
+        if (before != null) {
+            receipts.remove(new Receipt(before.receivedAt(), client));
+        }
+        if (next == null || !next.isFresh(maxAge, now)) {
+            index.remove(client);
+            return;
+        }
+        index.put(client, next.location());
+        if (maxAge.isPresent()) {
+            receipts.add(new Receipt(next.receivedAt(), client));
+        }
+    }
+
+    /** Returns the clients whose locations have become too old since the last call. */
+    public List<String> expire(long now) {
+        List<String> expired = new ArrayList<>();
+        while (!receipts.isEmpty()
+                && !Objects.requireNonNull(last.get(receipts.first().client())).isFresh(maxAge, now)) {
+            String client = Objects.requireNonNull(receipts.pollFirst()).client();
+            index.remove(client);
+            expired.add(client);
+        }
+        return expired;
+    }
+
+    /** What is stored with the session, however old. */
+    public @Nullable LastLocation last(String client) {
+        return last.get(client);
+    }
+
+    /** Null if the client has none, or only one that is too old. */
+    public @Nullable Location of(String client) {
+        return index.get(client);
+    }
+
+    /** Whether the client has a location, and the area covers it. */
+    public boolean isInside(String client, Area area) {
+        Location location = index.get(client);
+        return location != null && area.covers(location);
+    }
+
+    /** See {@link LocationIndex#candidates}. */
+    public Optional<Set<String>> candidates(Area area, int limit) {
+        return index.candidates(area, limit);
+    }
+
+    public int size() {
+        return last.size();
+    }
+}

@@ -1,0 +1,56 @@
+package io.hereabouts.bridge.subscription;
+
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.FenceIndex;
+import io.hereabouts.model.geofence.Location;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The subscriptions that have handle and topic filter in common. Owned by one thread. */
+final class OfTopicFilter {
+
+    private final Map<Subscription.Key, Subscription> unfenced = new LinkedHashMap<>(2);
+
+    /** Those whose geofence has an area at present. */
+    private final Map<Subscription.Key, FenceIndex.Entry<Subscription>> fenced = new HashMap<>(2);
+
+    /** Null until there is one of them. */
+    private @Nullable FenceIndex<Subscription> index;
+
+    /** @param area of its geofence; null if it has none */
+    void add(Subscription subscription, @Nullable Area area) {
+        if (area == null) {
+            unfenced.put(subscription.key(), subscription);
+        } else {
+            index = index == null ? new FenceIndex<>() : index;
+            fenced.put(subscription.key(), index.add(area, subscription));
+        }
+    }
+
+    void remove(Subscription.Key key) {
+        unfenced.remove(key);
+        FenceIndex.Entry<Subscription> entry = fenced.remove(key);
+        if (index != null && entry != null) {
+            index.remove(entry);
+        }
+    }
+
+    /** Visits those without a geofence, and those whose geofence may cover the location. */
+    void forEachCandidate(@Nullable Location location, Consumer<Subscription> each) {
+        unfenced.values().forEach(each);
+        if (index != null && location != null) {
+            index.forEachCandidate(location, each);
+        }
+    }
+
+    int unfenced() {
+        return unfenced.size();
+    }
+
+    boolean isEmpty() {
+        return unfenced.isEmpty() && fenced.isEmpty();
+    }
+}

@@ -1,0 +1,157 @@
+package io.hereabouts.bridge.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.filter.ContentFilter;
+import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.location.LastLocation;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.Region;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.ShareName;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.Publication;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The table and the exact tests together. */
+class GeofenceFanOutTest {
+
+    private static final List<String> FILTERS = List.of("a/#", "a/+", "a/b", "+/b", "#", "x");
+    private static final List<String> TOPICS = List.of("a/b", "a", "a/b/c", "x");
+
+    private final Random random = new Random(1);
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final ClientLocations locations = new ClientLocations(Optional.empty());
+    private final SubscriptionTable table = new SubscriptionTable(locations);
+    private long nanos;
+    private long nanosPerTest;
+    private final FanOut fanOut =
+            new FanOut(table, new SessionTable(locations), new EdgeMetrics(meters), () -> nanos += nanosPerTest);
+
+    /** On both sides of the antimeridian. */
+    private Location somewhere() {
+        double lon = random.nextDouble(178, 182);
+        return new Location(lon > 180 ? lon - 360 : lon, random.nextDouble(60, 62));
+    }
+
+    private static Subscription subscription(
+            String client, String filter, String name, @Nullable Geofence fence, @Nullable String expression) {
+        Constraint constraint = fence == null && expression == null
+                ? Constraint.NONE
+                : Constraint.of(
+                        new Constraint.Name(name, true),
+                        fence == null
+                                ? NeighborhoodId.EVERYWHERE
+                                : (fence instanceof Area area ? Region.of(area) : Region.EARTH).id(),
+                        "",
+                        fence,
+                        expression == null ? null : ContentFilter.compile(expression));
+        return new Subscription(
+                client,
+                TopicFilter.parse(filter),
+                ShareName.NONE,
+                constraint,
+                new Subscription.Options(1, false, false, 0, null));
+    }
+
+    private List<String> recipients(String topic, @Nullable Location location, @Nullable Area fence) {
+        long[] regions = new long[Region.MAX_PER_LOCATION + 1];
+        int count = location == null ? 0 : Region.handlesAt(location.lon(), location.lat(), regions);
+        // the last is 0, the handle of plain subscriptions
+        List<Long> handles = Arrays.stream(regions, 0, count + 1).boxed().toList();
+        Publication publication = Publication.newBuilder(ScriptedLog.publication("1", 1, 0))
+                .setTopic(topic)
+                .build();
+        return fanOut.expand(handles, new Message("e", publication, 0, location, fence)).stream()
+                .map(Recipient::client)
+                .toList();
+    }
+
+    @Test
+    void shouldAgreeWithALinearScanWhileClientsMoveAndResubscribe() {
+        Map<Subscription.Key, Subscription> all = new HashMap<>();
+        Map<String, Location> places = new HashMap<>();
+        int copies = 0;
+        for (int step = 0; step < 4_000; step++) {
+            String client = "c" + random.nextInt(150);
+            double metres = Math.pow(10, random.nextDouble(3, 5.5));
+            Geofence fence = Arrays.asList(null, new Geofence.Around(metres), new Circle(somewhere(), metres))
+                    .get(random.nextInt(3));
+            Subscription next = subscription(
+                    client, FILTERS.get(random.nextInt(FILTERS.size())), "n" + random.nextInt(2), fence, null);
+            if (random.nextInt(4) == 0) {
+                table.remove(next.key());
+                all.remove(next.key());
+            } else {
+                table.put(next);
+                all.put(next.key(), next);
+            }
+            String mover = "c" + random.nextInt(150);
+            Location to = places.compute(mover, (same, before) -> random.nextInt(10) == 0 ? null : somewhere());
+            locations.put(mover, to == null ? null : LastLocation.pinned(to), 0);
+            table.moved(mover);
+
+            String topic = TOPICS.get(random.nextInt(TOPICS.size()));
+            Location at = random.nextInt(5) == 0 ? null : somewhere();
+            Circle audience = random.nextBoolean() ? null : new Circle(somewhere(), metres);
+            Set<String> expected = all.values().stream()
+                    .filter(each -> each.topicFilter().matches(topic)
+                            && covers(audience, null, places.get(each.client()))
+                            && covers(each.constraint().geofence(), places.get(each.client()), at))
+                    .map(Subscription::client)
+                    .collect(Collectors.toSet());
+
+            assertThat(recipients(topic, at, audience))
+                    .as("step %d", step)
+                    .containsExactlyInAnyOrderElementsOf(expected);
+            copies += expected.size();
+        }
+        assertThat(copies).isGreaterThan(10_000);
+    }
+
+    private static boolean covers(@Nullable Geofence fence, @Nullable Location client, @Nullable Location location) {
+        if (fence instanceof Geofence.Around around) {
+            return client != null && location != null && client.distance(location) <= around.metres();
+        }
+        return !(fence instanceof Circle circle)
+                || (location != null && circle.center().distance(location) <= circle.metres());
+    }
+
+    @Test
+    void shouldLimitTheTimeOfAClientWithCostlyFiltersAndServeTheOthers() {
+        IntStream.range(0, 1_000).forEach(i -> table.put(subscription("costly", "#", "n" + i, null, "topic != 'x'")));
+        table.put(subscription("modest", "#", "n", null, "topic != 'x'"));
+        nanosPerTest = 20_000;
+        int served = 0;
+
+        for (int i = 0; i < 200; i++) {
+            List<String> recipients = recipients("a", null, null);
+            assertThat(recipients).contains("modest");
+            served += recipients.size() - 1;
+        }
+
+        assertThat(served).isPositive();
+        assertThat(meters.counter("hereabouts.edge.dropped", "reason", "too_costly", "qos", "1")
+                        .count())
+                .isGreaterThan(100);
+    }
+}

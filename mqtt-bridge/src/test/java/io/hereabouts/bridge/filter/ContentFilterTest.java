@@ -1,0 +1,150 @@
+package io.hereabouts.bridge.filter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.hereabouts.schemas.avro.UserProperty;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ContentFilterTest {
+
+    private static final String JSON =
+            "{\"speed\":57,\"ratio\":0.5,\"tags\":[\"a\",null],\"car\":{\"electric\":true},\"none\":null}";
+
+    private static ContentFilter.Verdict test(String expression, String payload) {
+        List<UserProperty> properties = List.of(new UserProperty("k", "first"), new UserProperty("k", "second"));
+        return new ContentFilter.Input("a/b", "bus/7", properties, StandardCharsets.UTF_8.encode(payload))
+                .test(ContentFilter.compile(expression));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+        payload.speed > 50; TRUE
+        payload.speed == 57 && payload.ratio < 1; TRUE
+        payload.speed * 2 > 100 && 100 - payload.speed == 43 && payload.speed % 2 == 1; TRUE
+        payload.speed / 2 == 28.5 && payload.speed in [56, 57] && 7 / 2 == 3; TRUE
+        payload.speed > 60; FALSE
+        'a' in payload.tags && payload.car.electric && payload.none == null; TRUE
+        topic.matches('^a/.$') && entity.startsWith('bus/') && properties.k == 'first'; TRUE
+        has(payload.height) && payload.height > 2; FALSE
+        payload.height > 2; FAILED
+        payload.tags > 2; FAILED
+        payload.speed; FAILED
+        properties['other'] == 'x'; FAILED
+        """)
+    void shouldEvaluate(String expression, ContentFilter.Verdict expected) {
+        assertThat(test(expression, JSON)).isEqualTo(expected);
+    }
+
+    @Test
+    void shouldFailOnlyIfItNeedsAPayloadThatIsNotJson() {
+        assertThat(List.of("on", "", "1 2", "[".repeat(10_000), "\"" + "x".repeat(70_000) + "\""))
+                .allSatisfy(payload -> {
+                    assertThat(test("payload != 1", payload)).isEqualTo(ContentFilter.Verdict.FAILED);
+                    assertThat(test("topic == 'a/b'", payload)).isEqualTo(ContentFilter.Verdict.TRUE);
+                });
+        assertThat(test("payload > 21", "21.5")).isEqualTo(ContentFilter.Verdict.TRUE);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+        payload.speed > > 50; column 17
+        speed > 50; column 1: undeclared reference to 'speed'
+        topic; bool
+        payload.tags.all(t, t == 1); undeclared reference
+        topic.matches(payload.pattern); string literal
+        topic.matches('((a{100}){100}){100}'); repetition counts
+        topic.matches('[ab]{300}'); RE2 instructions
+        topic.matches('('); column 15
+        """)
+    void shouldSayWhatIsWrong(String expression, String expected) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ContentFilter.compile(expression))
+                .withMessageContaining(expected);
+    }
+
+    @Test
+    void shouldRefuseOrEvaluateWhateverIsSent() {
+        fuzz(3_000);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldRefuseOrEvaluateAHundredThousandExpressions() {
+        fuzz(100_000);
+    }
+
+    private static void fuzz(int expressions) {
+        Random random = new Random(1);
+        List<String> operands = List.of(
+                "payload",
+                "payload.speed",
+                "payload.tags",
+                "payload.none",
+                "topic",
+                "properties",
+                "1",
+                "0",
+                "1u",
+                "1e308",
+                "9223372036854775807",
+                "'a'",
+                "b'a'",
+                "null",
+                "[]",
+                "{}",
+                "true");
+        List<String> forms = List.of(
+                "%s + %s",
+                "%s / %s",
+                "%s %% %s",
+                "%s < %s",
+                "%s == %s",
+                "%s in %s",
+                "%s[%s]",
+                "%s || %s",
+                "{%s: %s}",
+                "int(%s) * -%s",
+                "timestamp(%s) + duration(%s)",
+                "size(%s) > %s",
+                "%s.matches(%s)",
+                "(%s %s",
+                "dyn(%s) ? %s : 0");
+        Set<ContentFilter.Verdict> seen = EnumSet.noneOf(ContentFilter.Verdict.class);
+        for (int i = 0; i < expressions; i++) {
+            String expression = operands.get(random.nextInt(operands.size()));
+            for (int depth = random.nextInt(1, 4); depth > 0; depth--) {
+                expression = String.format(
+                        forms.get(random.nextInt(forms.size())),
+                        expression,
+                        operands.get(random.nextInt(operands.size())));
+            }
+            try {
+                seen.add(test(expression, JSON));
+            } catch (IllegalArgumentException e) {
+                assertThat(e.getMessage()).as(expression).startsWith("column ");
+            }
+        }
+        assertThat(seen).containsExactly(ContentFilter.Verdict.values());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ContentFilter.compile("(".repeat(1_000) + "true" + ")".repeat(1_000)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ContentFilter.compile("true" + " ".repeat(ContentFilter.MAX_LENGTH)));
+    }
+}

@@ -1,0 +1,61 @@
+package io.hereabouts.bridge.location;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.model.geofence.Location;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class LastLocationTest {
+
+    private static final long NOW = 1_700_000_000_000L;
+    private static final long YEAR = Duration.ofDays(365).toMillis();
+    private static final Location A = new Location(1, 1);
+    private static final Location B = new Location(2, 2);
+
+    private static LastLocation dated(@Nullable LastLocation last, Location location, long time) {
+        return LastLocation.after(last, location, OptionalLong.of(time), NOW);
+    }
+
+    @Test
+    void shouldNotMoveByAnOlderLocation() {
+        LastLocation last = dated(null, A, NOW - 1_000);
+
+        assertThat(dated(last, B, NOW - 1_001)).isEqualTo(last);
+        assertThat(dated(last, B, NOW - 1_000).location()).isEqualTo(B);
+    }
+
+    @Test
+    void shouldMoveWhenTheClockOfTheNextEdgeIsBehind() {
+        LastLocation last = LastLocation.after(null, A, OptionalLong.empty(), NOW);
+
+        assertThat(LastLocation.after(last, B, OptionalLong.empty(), NOW - 50).location())
+                .isEqualTo(B);
+    }
+
+    @Test
+    void shouldUseALeapButBelieveItsTimeOnlyWhenTheNextAgrees() {
+        LastLocation leap = dated(dated(null, A, NOW - 5), B, NOW + YEAR);
+        assertThat(leap.location()).isEqualTo(B);
+        assertThat(dated(leap, A, NOW).location()).isEqualTo(A);
+
+        LastLocation agreed = dated(leap, B, NOW + YEAR + 1_000);
+        assertThat(dated(agreed, A, NOW)).isEqualTo(agreed);
+    }
+
+    @Test
+    void shouldAgeFromItsReceiptUnlessItIsPinned() {
+        ClientLocations locations = new ClientLocations(Optional.of(Duration.ofSeconds(10)));
+        locations.put("old", dated(null, A, NOW - YEAR), NOW);
+        locations.put("pinned", LastLocation.pinned(B), NOW);
+
+        assertThat(locations.expire(NOW + 10_000)).isEmpty();
+        assertThat(locations.of("old")).isEqualTo(A);
+        assertThat(locations.expire(NOW + 10_001)).containsExactly("old");
+        assertThat(locations.of("old")).isNull();
+        assertThat(locations.of("pinned")).isEqualTo(B);
+    }
+}

@@ -1,0 +1,63 @@
+package io.hereabouts.perf.e2e;
+
+import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Range;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Target;
+import java.util.List;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The same publications to the same subscribers, selected once by geofences and once by neighborhoods. */
+@Command(
+        name = "geofences",
+        description = {
+            "Measures latency and throughput with subscription geofences.",
+            "The baseline is the same fan-out by neighborhoods."
+        })
+final class GeofencesBenchmark extends Benchmark {
+
+    private static final int ENTITIES = 50;
+
+    @Mixin
+    private StackOptions stack;
+
+    @Mixin
+    private LoadOptions load = new LoadOptions(1_000, 60, 800, 100);
+
+    @Option(names = "--subscribers", description = "clients that each get every message")
+    @Range(max = 1_000)
+    private int subscribers = 10;
+
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        RunId run = RunId.random();
+        try (StackFixture fixture = StackFixture.open(stack, progress);
+                TinyWorld world = TinyWorld.add(fixture, run.prefix(), ENTITIES);
+                Load fenced = Load.open(fixture.edge(), byGeofences(run, world));
+                Load named = Load.open(
+                        fixture.edge(),
+                        Load.Plan.ofAll(run, "neighborhoods", world, true, subscribers, 1, load.payload, seed))) {
+            LoadCandidate ours = new LoadCandidate("geofences", fenced, List.of());
+            LoadCandidate theirs = new LoadCandidate("neighborhoods", named, List.of());
+            LoadCandidate.compare(List.of(ours, theirs), load, progress, result);
+            // targets are upper limits, so this one is of the inverse
+            result.target(Target.atMost(2, theirs.throughputRatio(ours)))
+                    .note("throughput, geofences ÷ neighborhoods: at least 0.5, aim 0.9");
+        }
+    }
+
+    private Load.Plan byGeofences(RunId run, TinyWorld world) {
+        String prefix = run.prefix() + "/geofences";
+        List<Load.Subscriber> all = IntStream.range(0, subscribers)
+                .mapToObj(number -> new Load.Subscriber(
+                        List.of(new Load.Subscription(prefix + "/#", null, "CIRCLE (0 0, " + (1_000 + number) + ")")),
+                        entity -> true,
+                        false))
+                .toList();
+        return new Load.Plan(run.value(), prefix, world.detectors(), true, 1, all, 1, load.payload, seed);
+    }
+}

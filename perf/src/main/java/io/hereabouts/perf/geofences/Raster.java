@@ -1,0 +1,51 @@
+package io.hereabouts.perf.geofences;
+
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Location;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.locationtech.jts.geom.Envelope;
+
+/**
+ * The baseline that GeoBroker's paper describes (Hasenburg and Bermbach, 2020): cells of one size, each of which lists
+ * the geofences whose box meets it; then the exact test. That test is ours, so only the indexes are compared. For one
+ * thread.
+ */
+final class Raster {
+
+    private final int cellsPerDegree;
+    private final Map<Long, List<Circle>> cells = new HashMap<>();
+
+    Raster(int cellsPerDegree, List<Circle> fences) {
+        this.cellsPerDegree = cellsPerDegree;
+        for (Circle fence : fences) {
+            for (Envelope box : fence.boxes()) {
+                for (long x = cell(box.getMinX()); x <= cell(box.getMaxX()); x++) {
+                    for (long y = cell(box.getMinY()); y <= cell(box.getMaxY()); y++) {
+                        cells.computeIfAbsent(key(x, y), absent -> new ArrayList<>())
+                                .add(fence);
+                    }
+                }
+            }
+        }
+    }
+
+    /** How many geofences cover the location. */
+    int hits(Location location) {
+        int hits = 0;
+        for (Circle fence : cells.getOrDefault(key(cell(location.lon()), cell(location.lat())), List.of())) {
+            hits += fence.covers(location) ? 1 : 0;
+        }
+        return hits;
+    }
+
+    private long cell(double degrees) {
+        return (long) Math.floor(degrees * cellsPerDegree);
+    }
+
+    private static long key(long x, long y) {
+        return x * 1_000_003 + y;
+    }
+}

@@ -1,0 +1,238 @@
+package io.hereabouts.schemas.geometry;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.GeometryRules;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.model.text.Decimals;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.densify.Densifier;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
+import org.locationtech.jts.geom.Point;
+import org.locationtech.jts.io.WKBReader;
+import org.locationtech.jts.io.WKBWriter;
+
+/**
+ * Reads and writes the user properties {@code geofence} and {@code location}. Readers take untrusted input, and throw
+ * an {@link IllegalArgumentException} that says what is wrong. No state.
+ */
+public final class GeofenceCodec {
+
+    /** The longest geofence or location that a client may send, in bytes of UTF-8. */
+    public static final int MAX_BYTES = 32 << 10;
+
+    private static final Pattern CALL =
+            Pattern.compile("(CIRCLE|ENVELOPE|AROUND|ENTITY)\\s*\\((.*)\\)", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+    private static final Pattern GEO_URI = Pattern.compile(
+            "geo:([^,;]+),([^,;]+)(?:,([^,;]+))?(?:;crs=wgs84)?(?:;u=([^;]+))?(?:;(?!crs=|u=).*)?",
+            Pattern.CASE_INSENSITIVE);
+    private static final Pattern SPACES = Pattern.compile("\\s+");
+    private static final GeometryFactory FACTORY = new GeometryFactory();
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    /**
+     * What a client has published about its location.
+     *
+     * @param location null if it has none any more
+     * @param time milliseconds since 1970, if the client has dated it
+     */
+    public record Report(@Nullable Location location, OptionalLong time) {}
+
+    private GeofenceCodec() {}
+
+    /** Reads a geofence that a client has sent: as {@link #read}, of at most {@link #MAX_BYTES}. */
+    public static Geofence readSent(String text) {
+        return read(limited(text));
+    }
+
+    /**
+     * Reads polygons as WKT or GeoJSON, {@code CIRCLE (lon lat, metres)}, {@code ENVELOPE (west, east, north, south)},
+     * {@code AROUND (metres)} or {@code ENTITY (id)}.
+     */
+    public static Geofence read(String text) {
+        String bare = text.strip();
+        Matcher call = CALL.matcher(bare);
+        if (!call.matches()) {
+            return new Polygons(GeometryRules.canonical(geometry(bare)));
+        }
+        String arguments = call.group(2).strip();
+        return switch (call.group(1).toUpperCase(Locale.ROOT)) {
+            case "CIRCLE" -> {
+                double[] numbers = numbers(arguments, "CIRCLE (lon lat, metres)", 2, 1);
+                yield new Circle(new Location(numbers[0], numbers[1]), numbers[2]);
+            }
+            case "ENVELOPE" -> envelope(numbers(arguments, "ENVELOPE (west, east, north, south)", 1, 1, 1, 1));
+            case "AROUND" -> new Geofence.Around(numbers(arguments, "AROUND (metres)", 1)[0]);
+            default -> new Geofence.OfEntity(EntityId.of(arguments));
+        };
+    }
+
+    /** The text from which {@link #read} makes an equal geofence; the same for equal ones. */
+    public static String write(Geofence geofence) {
+        if (geofence instanceof Circle circle) {
+            return "CIRCLE (" + Decimals.format(circle.center().lon()) + " "
+                    + Decimals.format(circle.center().lat()) + ", " + Decimals.format(circle.metres()) + ")";
+        }
+        if (geofence instanceof Geofence.Around around) {
+            return "AROUND (" + Decimals.format(around.metres()) + ")";
+        }
+        return geofence instanceof Geofence.OfEntity entity
+                ? entity.canonicalText()
+                : GeometryCodec.writeWkt(((Polygons) geofence).geometry());
+    }
+
+    public static byte[] writeWkb(Polygons area) {
+        return new WKBWriter().write(area.geometry());
+    }
+
+    /** Reads what {@link #writeWkb} wrote. */
+    public static Polygons readWkb(ByteBuffer wkb) {
+        byte[] bytes = new byte[wkb.remaining()];
+        wkb.duplicate().get(bytes);
+        try {
+            return new Polygons(new WKBReader().read(bytes));
+        } catch (org.locationtech.jts.io.ParseException e) {
+            throw new IllegalArgumentException("not WKB: " + e.getMessage(), e);
+        }
+    }
+
+    /** It crosses the antimeridian if west is greater than east (RFC 7946 §5.2). */
+    private static Polygons envelope(double[] bounds) {
+        Location northWest = new Location(bounds[0], bounds[2]);
+        Location southEast = new Location(bounds[1], bounds[3]);
+        double west = northWest.lon();
+        double east = southEast.lon() + (southEast.lon() < west ? 360 : 0);
+        if (northWest.lat() <= southEast.lat() || west == east) {
+            throw new IllegalArgumentException(
+                    "ENVELOPE (west, east, north, south) is empty: expected north > south and west ≠ east");
+        }
+        List<Geometry> parts = new ArrayList<>();
+        if (west < 180) {
+            parts.add(FACTORY.toGeometry(new Envelope(west, Math.min(east, 180), bounds[2], bounds[3])));
+        }
+        if (east > 180) {
+            parts.add(FACTORY.toGeometry(new Envelope(-180, southEast.lon(), bounds[2], bounds[3])));
+        }
+        // a side longer than 180° would be read as one that goes the short way
+        return new Polygons(GeometryRules.canonical(Densifier.densify(FACTORY.buildGeometry(parts), 180)));
+    }
+
+    /** @param counts how many numbers each of the parts between commas has */
+    private static double[] numbers(String arguments, String form, int... counts) {
+        List<String[]> parts = Stream.of(arguments.split(",", -1))
+                .map(part -> SPACES.split(part.strip(), -1))
+                .toList();
+        if (!Arrays.equals(parts.stream().mapToInt(part -> part.length).toArray(), counts)
+                || !parts.stream().flatMap(Stream::of).allMatch(Decimals::isDecimal)) {
+            throw new IllegalArgumentException("expected " + form);
+        }
+        return parts.stream().flatMap(Stream::of).mapToDouble(Decimals::parse).toArray();
+    }
+
+    /** Reads {@code POINT (lon lat)}, a GeoJSON Point, or {@code geo:lat,lon[;u=metres]} (RFC 5870). */
+    public static Location readLocation(String text) {
+        String bare = limited(text).strip();
+        if (bare.regionMatches(true, 0, "geo:", 0, "geo:".length())) {
+            return geoUri(bare);
+        }
+        if (!bare.startsWith("{") && !bare.toUpperCase(Locale.ROOT).contains("POINT")) {
+            throw new IllegalArgumentException("expected POINT (lon lat), a GeoJSON Point or geo:lat,lon");
+        }
+        if (geometry(bare) instanceof Point point && !point.isEmpty()) {
+            return new Location(point.getX(), point.getY());
+        }
+        throw new IllegalArgumentException("expected a point");
+    }
+
+    private static Location geoUri(String text) {
+        Matcher uri = GEO_URI.matcher(text);
+        if (!uri.matches()
+                || !IntStream.rangeClosed(1, uri.groupCount())
+                        .mapToObj(uri::group)
+                        .allMatch(number -> number == null || Decimals.isDecimal(number))) {
+            throw new IllegalArgumentException("expected geo:lat,lon[;u=metres] in WGS 84");
+        }
+        return new Location(Decimals.parse(uri.group(2)), Decimals.parse(uri.group(1)));
+    }
+
+    /**
+     * Reads the payload of a PUBLISH to {@code hereabouts/location}: nothing, what {@link #readLocation} reads, or a
+     * message of OwnTracks.
+     *
+     * @return empty for a message of OwnTracks that is about something else
+     */
+    public static Optional<Report> readReport(String payload) {
+        if (payload.isEmpty()) {
+            return Optional.of(new Report(null, OptionalLong.empty()));
+        }
+        JsonNode json = payload.strip().startsWith("{") ? json(limited(payload)) : MissingNode.getInstance();
+        if (!json.has("_type")) {
+            return Optional.of(new Report(readLocation(payload), OptionalLong.empty()));
+        }
+        if (!json.path("_type").asText().equals("location")) {
+            return Optional.empty();
+        }
+        JsonNode seconds = json.path("tst");
+        if (!json.path("lon").isNumber()
+                || !json.path("lat").isNumber()
+                || !(seconds.isMissingNode() || (seconds.isNumber() && Math.abs(seconds.doubleValue()) < 1e15))) {
+            throw new IllegalArgumentException("expected numbers in lon, lat and tst");
+        }
+        return Optional.of(new Report(
+                new Location(json.path("lon").doubleValue(), json.path("lat").doubleValue()),
+                seconds.isNumber()
+                        ? OptionalLong.of(Math.round(seconds.doubleValue() * 1_000))
+                        : OptionalLong.empty()));
+    }
+
+    private static Geometry geometry(String text) {
+        return text.startsWith("{") ? GeometryCodec.readFeatures(json(text)) : GeometryCodec.readEwkt(text);
+    }
+
+    private static JsonNode json(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(
+                    "malformed JSON"
+                            + (e.getLocation() == null
+                                    ? ""
+                                    : " at column " + e.getLocation().getColumnNr()),
+                    e);
+        }
+    }
+
+    private static String limited(String text) {
+        int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > MAX_BYTES) {
+            throw new IllegalArgumentException("has " + bytes + " bytes, the limit is " + MAX_BYTES);
+        }
+        return text;
+    }
+}
