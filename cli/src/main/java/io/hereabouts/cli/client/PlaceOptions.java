@@ -1,6 +1,8 @@
 package io.hereabouts.cli.client;
 
+import io.hereabouts.bridge.delivery.MessageFences;
 import io.hereabouts.cli.common.InputException;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import java.io.IOException;
@@ -22,8 +24,8 @@ final class PlaceOptions {
     @Option(
             names = "--geofence",
             paramLabel = "FENCE",
-            description =
-                    "where the other side must be: WKT, GeoJSON, 'CIRCLE (lon lat, metres)', 'AROUND (metres)' or a file")
+            description = "where the other side must be: WKT, GeoJSON, 'CIRCLE (lon lat, metres)', 'AROUND (metres)',"
+                    + " 'ENVELOPE (west, east, north, south)', for sub 'ENTITY (id)'; or a file with one")
     private @Nullable String geofence;
 
     Optional<String> location() throws InputException {
@@ -47,5 +49,22 @@ final class PlaceOptions {
         } catch (IOException e) {
             throw InputException.unreadable("--geofence " + geofence, e);
         }
+    }
+
+    /** As {@link #geofence}, for a message. */
+    Optional<String> messageGeofence() throws InputException {
+        Optional<String> text = geofence();
+        if (text.isPresent()) {
+            InputException.checked("--geofence: ", () -> MessageFences.read(text.get()));
+        }
+        if (lacksCenter()) {
+            throw new InputException("--geofence: AROUND needs --location");
+        }
+        return text;
+    }
+
+    /** Whether the geofence is {@code AROUND}, and no location is given. */
+    boolean lacksCenter() throws InputException {
+        return location == null && geofence().map(GeofenceCodec::readSent).orElse(null) instanceof Geofence.Around;
     }
 }

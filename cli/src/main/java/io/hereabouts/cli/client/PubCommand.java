@@ -162,9 +162,9 @@ public final class PubCommand implements Callable<Integer> {
                 properties =
                         properties.add(mqtt.names().location(), place.location().get());
             }
-            if (place.geofence().isPresent()) {
-                properties =
-                        properties.add(mqtt.names().geofence(), place.geofence().get());
+            if (place.messageGeofence().isPresent()) {
+                properties = properties.add(
+                        mqtt.names().geofence(), place.messageGeofence().get());
             }
             for (String property : userProperties) {
                 int equals = property.indexOf('=');

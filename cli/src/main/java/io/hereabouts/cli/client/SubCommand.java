@@ -71,7 +71,7 @@ public final class SubCommand implements Callable<Integer> {
     @Option(names = "--neighborhood-id", paramLabel = "ID", description = "name of the neighborhood for this client")
     private @Nullable String neighborhoodId;
 
-    @Option(names = "--geofence-id", paramLabel = "ID", description = "in place of --neighborhood-id")
+    @Option(names = "--geofence-id", paramLabel = "ID", description = "name of the geofence, which deliveries echo")
     private @Nullable String geofenceId;
 
     @Option(names = "--content-filter", paramLabel = "CEL", description = "such as 'payload.speed > 50'")
@@ -144,6 +144,11 @@ public final class SubCommand implements Callable<Integer> {
 
     private Mqtt5Connect connect() throws InputException {
         Mqtt5UserPropertiesBuilder properties = Mqtt5UserProperties.builder();
+        if (place.lacksCenter()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("hereabouts: AROUND matches nothing until the client has a location; see --location");
+        }
         if (place.location().isPresent()) {
             properties = properties.add(names.location(), place.location().get());
         }

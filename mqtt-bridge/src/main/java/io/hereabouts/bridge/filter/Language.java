@@ -36,6 +36,8 @@ final class Language {
     /** Of the instructions of all patterns of an expression; each may run for every character of the subject. */
     private static final int MAX_INSTRUCTIONS = 256;
 
+    private static final Pattern STRING = Pattern.compile("([\"'])(?:\\\\.|(?!\\1).)*+\\1");
+
     private static final Pattern REPETITION = Pattern.compile("\\{(?:\\d*,)?(\\d+),?}");
 
     /** CEL has no arithmetic on mixed numbers, and those of JSON are doubles: {@code payload.n * 2} would fail. */
@@ -74,7 +76,8 @@ final class Language {
                                 operator + "double_int", SimpleType.DOUBLE, SimpleType.DOUBLE, SimpleType.INT),
                         CelOverloadDecl.newGlobalOverload(
                                 operator + "int_double", SimpleType.DOUBLE, SimpleType.INT, SimpleType.DOUBLE)))
-                .addFunctionBindings(
+                .addFunctionBindings(CelFunctionBinding.fromOverloads(
+                        operator,
                         CelFunctionBinding.from(
                                 operator + "double_int",
                                 Double.class,
@@ -84,12 +87,19 @@ final class Language {
                                 operator + "int_double",
                                 Long.class,
                                 Double.class,
-                                (a, b) -> function.apply(a.doubleValue(), b))));
+                                (a, b) -> function.apply(a.doubleValue(), b)))));
         return cel.build();
     }
 
     /** See {@link ContentFilter#compile}. */
     static CelRuntime.Program compile(String expression) {
+        // line breaks in a user property arrive as spaces, so it would take all later lines with it
+        int comment = STRING.matcher(expression)
+                .replaceAll(literal -> " ".repeat(literal.group().length()))
+                .indexOf("//");
+        if (comment >= 0) {
+            throw invalid(comment, "comments are not supported");
+        }
         try {
             CelAbstractSyntaxTree tree = CEL.compile(expression).getAst();
             int instructions = CelNavigableAst.fromAst(tree)

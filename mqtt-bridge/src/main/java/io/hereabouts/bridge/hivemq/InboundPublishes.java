@@ -16,6 +16,7 @@ import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -153,8 +154,13 @@ final class InboundPublishes implements PublishIntake {
     }
 
     private Outcome report(PublishPacket publish) throws RefusedException {
-        CompletableFuture<Void> moved = location.report(
-                publish.getPayload().orElse(ByteBuffer.allocate(0)), publish.getQos() != Qos.AT_MOST_ONCE);
+        ByteBuffer report = publish.getPayload()
+                .filter(ByteBuffer::hasRemaining)
+                .or(() -> publish.getUserProperties()
+                        .getFirst(runtime.config().names().location())
+                        .map(StandardCharsets.UTF_8::encode))
+                .orElse(ByteBuffer.allocate(0));
+        CompletableFuture<Void> moved = location.report(report, publish.getQos() != Qos.AT_MOST_ONCE);
         return new Taken(moved.exceptionally(failure -> {
             runtime.metrics().refused("publish", PublishRules.Reason.NOT_ACTIVE.name());
             throw new RefusedLaterException(

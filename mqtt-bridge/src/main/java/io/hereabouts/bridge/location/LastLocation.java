@@ -33,7 +33,8 @@ public record LastLocation(Location location, long time, long receivedAt, long u
                     ? new LastLocation(location, now, now, time)
                     : new LastLocation(location, time, now, 0);
         }
-        if (time < last.time) {
+        // OwnTracks dates in whole seconds, so its report may seem older than one that was received just before
+        if (time < (last.time == last.receivedAt ? last.time - last.time % 1_000 : last.time)) {
             return last;
         }
         boolean agrees = last.unconfirmedTime != 0

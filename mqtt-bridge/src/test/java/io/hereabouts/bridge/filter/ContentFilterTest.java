@@ -49,6 +49,14 @@ class ContentFilterTest {
     }
 
     @Test
+    void shouldRefuseACommentButNotSlashesInAString() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ContentFilter.compile("topic != 'a' // why && false"))
+                .withMessage("column 14: comments are not supported");
+        assertThat(test("topic != 'it\\'s//' && topic != \"http://a\"", "")).isEqualTo(ContentFilter.Verdict.TRUE);
+    }
+
+    @Test
     void shouldFailOnlyIfItNeedsAPayloadThatIsNotJson() {
         assertThat(List.of("on", "", "1 2", "[".repeat(10_000), "\"" + "x".repeat(70_000) + "\""))
                 .allSatisfy(payload -> {

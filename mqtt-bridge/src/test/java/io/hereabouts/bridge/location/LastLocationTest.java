@@ -29,6 +29,15 @@ class LastLocationTest {
     }
 
     @Test
+    void shouldMoveByALocationDatedInTheSecondOfTheLastReceipt() {
+        long second = NOW - NOW % 1_000;
+        LastLocation last = LastLocation.after(null, A, OptionalLong.empty(), second + 700);
+
+        assertThat(dated(last, B, second).location()).isEqualTo(B);
+        assertThat(dated(last, B, second - 1_000)).isEqualTo(last);
+    }
+
+    @Test
     void shouldMoveWhenTheClockOfTheNextEdgeIsBehind() {
         LastLocation last = LastLocation.after(null, A, OptionalLong.empty(), NOW);
 

@@ -44,8 +44,9 @@ public final class GeofenceCodec {
     /** The longest geofence or location that a client may send, in bytes of UTF-8. */
     public static final int MAX_BYTES = 32 << 10;
 
+    private static final Pattern FORM = Pattern.compile("(CIRCLE|ENVELOPE|AROUND|ENTITY)", Pattern.CASE_INSENSITIVE);
     private static final Pattern CALL =
-            Pattern.compile("(CIRCLE|ENVELOPE|AROUND|ENTITY)\\s*\\((.*)\\)", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+            Pattern.compile(FORM.pattern() + "\\s*\\((.*)\\)", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     private static final Pattern GEO_URI = Pattern.compile(
             "geo:([^,;]+),([^,;]+)(?:,([^,;]+))?(?:;crs=wgs84)?(?:;u=([^;]+))?(?:;(?!crs=|u=).*)?",
             Pattern.CASE_INSENSITIVE);
@@ -79,6 +80,11 @@ public final class GeofenceCodec {
         String bare = text.strip();
         Matcher call = CALL.matcher(bare);
         if (!call.matches()) {
+            if (FORM.matcher(bare).lookingAt()) {
+                throw new IllegalArgumentException(
+                        "expected CIRCLE (lon lat, metres), ENVELOPE (west, east, north, south),"
+                                + " AROUND (metres) or ENTITY (id), and nothing after it");
+            }
             return new Polygons(GeometryRules.canonical(geometry(bare)));
         }
         String arguments = call.group(2).strip();

@@ -45,7 +45,7 @@ class GeofenceCodecTest {
         ENVELOPE (170, 180, 10, 0)                          | POINT (-180 5)      | POINT (-179 5)
         POLYGON ((179 0, -179 0, -179 1, 179 1, 179 0))     | POINT (-179.5 1)    | POINT (0 0.5)
         POLYGON ((0 0,4 0,4 4,0 4,0 0), (1 1,3 1,3 3,1 1))  | POINT (2 1)         | POINT (2.5 1.5)
-        {"type":"Feature","geometry":{"type":"Polygon","coordinates":[[[0,0],[1,0],[1,1],[0,0]]]}} | geo:0.1,0.9 | geo:0.9,0.1
+        {"type":"Feature","geometry":{"type":"Polygon","coordinates":[[[0,0],[9,0],[9,9],[0,0]]]}} | geo:1,8 | geo:8,1
         """)
     void shouldReadAreas(String fence, String inside, @Nullable String outside) {
         Area area = (Area) GeofenceCodec.readSent(fence);
