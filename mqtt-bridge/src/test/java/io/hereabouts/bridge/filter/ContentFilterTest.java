@@ -9,7 +9,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,13 +91,7 @@ class ContentFilterTest {
         fuzz(3_000);
     }
 
-    @Test
-    @Tag("slow")
-    void shouldRefuseOrEvaluateAHundredThousandExpressions() {
-        fuzz(100_000);
-    }
-
-    private static void fuzz(int expressions) {
+    static void fuzz(int expressions) {
         Random random = new Random(1);
         List<String> operands = List.of(
                 "payload",
