@@ -126,7 +126,7 @@ record IndexShape(long seed, long pairs, int fanOut, int filterSize) {
     }
 
     static NeighborhoodId id(int neighborhood) {
-        return NeighborhoodId.of(HEX.toHexDigits(handle(neighborhood)) + "0000000000000000");
+        return NeighborhoodId.of(HEX.toHexDigits(handle(neighborhood)) + "0000000000000001");
     }
 
     /** SplitMix64's finalizer. */
