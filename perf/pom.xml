@@ -12,7 +12,7 @@
   <description>Harness: filter index, router load, end-to-end load, subscribing, resolving, spatial filter mapping</description>
 
   <properties>
-    <it.forks>3</it.forks>
+    <it.forks>2</it.forks>
     <!-- benchmarks measure the heap after System.gc() -->
     <it.jvm.tuning/>
   </properties>

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -263,6 +264,7 @@ class GeofenceIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldMissNothingThatIsPublishedOnThePubackOfAMove() {
         MqttTestClient car = subscriber("car", "geofence", "AROUND (500)");
         Random random = new Random(1);
@@ -552,6 +554,7 @@ class GeofenceIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldObeyPrefixGrantsPinnedLocationsAndMaximumAge() throws Exception {
         Path file = Files.writeString(
                 directory.resolve("security.yaml"),

@@ -12,9 +12,11 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of the packets that clients send while their PUBACKs wait for a Kafka that has gone. */
+@Tag("slow")
 class HeldPubackIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;

@@ -9,10 +9,12 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an offline session keeps when its queue overflows. */
+@Tag("slow")
 class QueueStrategyIT {
 
     private static final String ONE = descriptor("zone/1");

@@ -61,6 +61,7 @@ class SessionRestartIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldDeliverInOrderWhatCameWhileTheEdgeWasDown() {
         Edge first = stack.persistentEdge(directory);
         MqttTestClient persistent = persistent(first, "offline");

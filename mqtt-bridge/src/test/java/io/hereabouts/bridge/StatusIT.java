@@ -26,9 +26,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client is notified of the status of its own neighborhoods, and of nobody else's. */
+@Tag("slow")
 class StatusIT {
 
     private static final String ONE = descriptor("zone/1");

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is in {@code filters} follows the world, whatever edges want meanwhile. */
+@Tag("slow")
 class ChangingWorldIT extends ResolverFixture {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -77,7 +78,6 @@ class ChangingWorldIT extends ResolverFixture {
     /** Each asks a world of its own, or one database by connections of its own. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void shouldShareTheNeighborhoods(boolean postgis) throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         List<FaultyWorld> worlds = new ArrayList<>();

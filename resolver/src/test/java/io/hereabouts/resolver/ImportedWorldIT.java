@@ -14,9 +14,11 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A request is answered from a world that has all that was imported before it. */
+@Tag("slow")
 class ImportedWorldIT extends ResolverFixture {
 
     private static final NeighborhoodDescriptor ZONE_55 = TestCity.sensorsIn("zone/55");

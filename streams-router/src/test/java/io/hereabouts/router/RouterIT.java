@@ -31,6 +31,7 @@ import org.apache.kafka.streams.errors.StreamsException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RouterIT {
@@ -119,6 +120,7 @@ class RouterIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldRouteAnEntityOfTenThousandNeighborhoods() throws Exception {
         TopicCatalogue topics = topics("hot.");
         int neighborhoods = 10_000;
