@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-field</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-testkit</artifactId>
     </dependency>
     <dependency>

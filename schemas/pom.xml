@@ -17,6 +17,12 @@
 
   <dependencies>
     <dependency>
+      <groupId>com.hivemq</groupId>
+      <artifactId>hivemq-mqtt-client</artifactId>
+      <!-- for MqttFailures; by the modules that are MQTT clients -->
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-model</artifactId>
     </dependency>

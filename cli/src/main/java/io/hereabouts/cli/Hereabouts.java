@@ -2,6 +2,7 @@ package io.hereabouts.cli;
 
 import io.hereabouts.cli.admin.DoctorCommand;
 import io.hereabouts.cli.admin.ExplainCommand;
+import io.hereabouts.cli.admin.OverlayCommand;
 import io.hereabouts.cli.admin.PasswordCommand;
 import io.hereabouts.cli.admin.TopicsCommand;
 import io.hereabouts.cli.client.PubCommand;
@@ -44,6 +45,7 @@ import picocli.CommandLine.ParameterException;
             PubCommand.class,
             TopicsCommand.class,
             PasswordCommand.class,
+            OverlayCommand.class,
             WorldCommand.class,
             ResolveCommand.class,
             ReplayCommand.class,

@@ -21,7 +21,11 @@ import com.tngtech.archunit.lang.ArchRule;
 class DependencyRulesTest {
 
     private static final String[] FEATURES = {
-        "io.hereabouts.resolver..", "io.hereabouts.router..", "io.hereabouts.bridge..", "io.hereabouts.replay.."
+        "io.hereabouts.resolver..",
+        "io.hereabouts.router..",
+        "io.hereabouts.bridge..",
+        "io.hereabouts.replay..",
+        "io.hereabouts.field.."
     };
 
     @ArchTest
@@ -44,6 +48,22 @@ class DependencyRulesTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(FEATURES);
+
+    @ArchTest
+    static final ArchRule overlaySeesTheModelOnly = noClasses()
+            .that()
+            .resideInAPackage("io.hereabouts.overlay..")
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.hereabouts..")
+                    .and(resideOutsideOfPackages("io.hereabouts.overlay..", "io.hereabouts.model..")));
+
+    @ArchTest
+    static final ArchRule fieldEdgeHasNoKafkaClient = noClasses()
+            .that()
+            .resideInAPackage("io.hereabouts.field..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(".*\\.(KafkaProducer|KafkaConsumer|Admin|TopicReader|EdgeProducer)");
 
     @ArchTest
     static final ArchRule featuresDoNotSeeEachOther = slices().matching(

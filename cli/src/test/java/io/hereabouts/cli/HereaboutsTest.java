@@ -115,6 +115,9 @@ class HereaboutsTest {
                 "perf papers berlin --data no-such-directory|--data no-such-directory: no such directory",
                 "perf smoke --against no-such-file|no-such-file: cannot be read",
                 "perf compare no-such-file|Missing required parameter: 'AFTER'",
+                "overlay certificates no/name|edge id 'no/name'",
+                "edge --set field.uplink=mqtt://a|need edge.mode=field",
+                "perf papers mobility --brokers 3|expected some of 2,4,8,16,32",
                 "perf compare no-such-file no-such-file|no-such-file: cannot be read",
             })
     void shouldAnswerWrongUseWithOneLineAndExitCode2(String args, String expected) {

@@ -1,9 +1,13 @@
 package io.hereabouts.launcher;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
+import io.hereabouts.field.FieldConfig;
+import io.hereabouts.field.FieldEdge;
+import io.hereabouts.field.FieldStatus;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.router.Routers;
@@ -18,6 +22,7 @@ import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +70,11 @@ public final class Component implements AutoCloseable {
         this.settings = settings;
         this.waits = waits;
         Wiring wiring = Wiring.of(settings);
+        boolean isField = kind == Kind.EDGE && settings.edge().mode() == StackSettings.Mode.FIELD;
+        FieldConfig field = isField ? FieldConfig.of(settings) : null;
+        if (kind == Kind.EDGE && !isField) {
+            FieldConfig.requireUnused(settings);
+        }
         this.health = new ProcessHealth(
                 kind == Kind.RESOLVER ? List.of(WorldSource.NAME, kind.toString()) : List.of(kind.toString()));
         try {
@@ -72,16 +82,11 @@ public final class Component implements AutoCloseable {
                 Listeners.of(settings.mqtt()).requireFree();
             }
             this.endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
-            TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
-            health.starting(kind.toString(), "is starting");
-            switch (kind) {
-                case ROUTER -> router(wiring);
-                case RESOLVER -> resolver(wiring);
-                case EDGE -> edge(wiring);
+            if (field == null) {
+                startOnKafka(wiring);
+            } else {
+                fieldEdge(field);
             }
-            dependencies.add(started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages"))
-                    .dependency());
-            started.add(new OutageLog(dependencies, health));
         } catch (InterruptedException e) {
             close();
             throw e;
@@ -127,6 +132,29 @@ public final class Component implements AutoCloseable {
     public void close() {
         health.stopping();
         started.close();
+    }
+
+    private void startOnKafka(Wiring wiring) throws Exception {
+        TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
+        health.starting(kind.toString(), "is starting");
+        switch (kind) {
+            case ROUTER -> router(wiring);
+            case RESOLVER -> resolver(wiring);
+            case EDGE -> edge(wiring);
+        }
+        dependencies.add(
+                started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages")).dependency());
+        started.add(new OutageLog(dependencies, health));
+    }
+
+    /** It waits for nothing, and logs its outages itself. */
+    private void fieldEdge(FieldConfig config) throws InterruptedException {
+        FieldEdge edge = started.add(FieldEdge.launch(config, endpoint.metrics(), Clock.systemUTC()));
+        health.watch(kind.toString(), edge);
+        endpoint.lookUp(ClientLookup.PATH, edge.clients());
+        ObjectMapper json = new ObjectMapper();
+        endpoint.serve(FieldStatus.PATH, () -> json.valueToTree(edge.status()));
+        mqttPorts = edge.ports();
     }
 
     private void router(Wiring wiring) throws Exception {

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
+import io.hereabouts.field.FieldConfig;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -15,6 +16,7 @@ import io.hereabouts.schemas.ops.Dependency;
 import io.hereabouts.schemas.ops.OutageLog;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -49,6 +51,7 @@ public final class EmbeddedStack implements AutoCloseable {
             Consumer<String> progress)
             throws StartException {
         try {
+            step("settings", () -> requireOrdinary(settings));
             started.add(step("stack", () -> DataDirectoryLock.acquire(settings.data())));
             step("edge", () -> Listeners.of(settings.mqtt()).requireFree());
             progress.accept(settings.kafka()
@@ -157,6 +160,14 @@ public final class EmbeddedStack implements AutoCloseable {
     @Override
     public void close() {
         started.close();
+    }
+
+    private static StackSettings requireOrdinary(StackSettings settings) throws InvalidSettingsException {
+        if (settings.edge().mode() == StackSettings.Mode.FIELD) {
+            throw new IllegalArgumentException("edge.mode is 'field'; run a field edge by 'hereabouts edge'");
+        }
+        FieldConfig.requireUnused(settings);
+        return settings;
     }
 
     private String kafka(StackSettings settings) throws Exception {

@@ -9,10 +9,9 @@ import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
+import io.hereabouts.schemas.settings.Problems;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The configuration of each feature, made from the settings that a user writes. Everything that is wrong is reported
@@ -88,30 +87,5 @@ public record Wiring(
         return guarantee == StackSettings.Guarantee.EXACTLY_ONCE_V2
                 ? RouterConfig.Guarantee.EXACTLY_ONCE
                 : RouterConfig.Guarantee.AT_LEAST_ONCE;
-    }
-
-    private interface Part<T> {
-        T get() throws InvalidSettingsException;
-    }
-
-    private static final class Problems {
-        private final List<String> lines = new ArrayList<>();
-
-        /** The value, or null after noting why there is none: {@link #throwIfAny} then stops before it is used. */
-        @SuppressWarnings("NullAway")
-        <T> T collect(Part<T> value) {
-            try {
-                return value.get();
-            } catch (IllegalArgumentException | InvalidSettingsException e) {
-                lines.add(String.valueOf(e.getMessage()));
-                return null;
-            }
-        }
-
-        void throwIfAny() throws InvalidSettingsException {
-            if (!lines.isEmpty()) {
-                throw new InvalidSettingsException(lines);
-            }
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.hereabouts.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.launcher.demo.Demo;
+import io.hereabouts.launcher.demo.FieldDemo;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
@@ -15,9 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class DemoIT {
 
     @TempDir
@@ -39,5 +42,16 @@ class DemoIT {
             assertThat(balanced).isTrue();
             assertThat(lines).anyMatch(line -> line.contains("in two-stage"));
         }
+    }
+
+    @Test
+    void shouldShowAFieldEdgeThatCatchesUp() throws Exception {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        try (TwoEdges stack = new TwoEdges(directory)) {
+            assertThat(new FieldDemo(directory, stack.east.port(), 20, lines::add)
+                            .run(Duration.ofSeconds(3), new CountDownLatch(1)))
+                    .isTrue();
+        }
+        assertThat(lines).anyMatch(line -> line.matches(".*; [1-9]\\d* publications wait.*"));
     }
 }

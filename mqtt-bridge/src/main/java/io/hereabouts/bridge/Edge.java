@@ -19,6 +19,7 @@ import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.retained.RetainedPublications;
 import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
@@ -93,6 +94,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var subscribing = new SubscriptionService(
                 runtime, producers.kafkaDown(), subscriptions, sessions.storage(), List.of(statuses, retained));
 
+        var fieldEdges = new FieldEdges(
+                runtime, sessionTopic.peers().registry(), sessions, subscriptions.table(), statuses, generations);
         store.withdrawStale();
         consumer.follow(new DeliveryConsumer.Targets(
                 dispatcher, subscriptions, subscribing, statuses, sessions::interestsChanged, shared::capacity));
@@ -105,7 +108,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                         security,
                         sessions,
                         publishing,
-                        new Interceptors.ForSubscribers(subscribing, statuses, outboxes)));
+                        new Interceptors.ForSubscribers(subscribing, statuses, outboxes, Optional.of(fieldEdges))));
         runtime.start();
 
         this.runtime = runtime;

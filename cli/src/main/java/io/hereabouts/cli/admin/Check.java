@@ -1,6 +1,6 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.replay.mqtt.MqttFailures;
+import io.hereabouts.schemas.mqtt.MqttFailures;
 import java.util.Locale;
 
 /**

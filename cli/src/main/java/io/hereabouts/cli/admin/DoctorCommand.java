@@ -2,9 +2,12 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.field.FieldStatus;
 import io.hereabouts.launcher.Wiring;
+import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.StackSettings;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,6 +19,7 @@ import picocli.CommandLine.Spec;
         name = "doctor",
         description = {
             "Checks Kafka, topics, leases, world, edge, resolver and router, and sends a publication end to end.",
+            "Of a field edge at http.port it checks uplink, backlog, members and peers instead.",
             "One line each: ok, WARNING or FAILED with what to do, or skipped. Exit code 0 if nothing failed, else 1."
         })
 public final class DoctorCommand implements Callable<Integer> {
@@ -49,7 +53,19 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         // wrong options are refused before anything is looked at
         var unused = mqtt.client();
-        List<Check> checks = new Doctor(Wiring.of(settings), mqtt).examine();
+        List<Check> checks = examine(settings);
         return findings.report(checks, checks, checks.stream().noneMatch(check -> check.state() == Check.State.FAILED));
+    }
+
+    private List<Check> examine(StackSettings settings) throws InvalidSettingsException, InterruptedException {
+        boolean isField = settings.edge().mode() == StackSettings.Mode.FIELD;
+        Optional<FieldStatus> field =
+                isField || settings.kafka().bootstrapServers().isEmpty()
+                        ? FieldDoctor.fetch(settings)
+                        : Optional.empty();
+        if (field.isPresent()) {
+            return FieldDoctor.examine(field.get());
+        }
+        return isField ? List.of(FieldDoctor.missing(settings)) : new Doctor(Wiring.of(settings), mqtt).examine();
     }
 }

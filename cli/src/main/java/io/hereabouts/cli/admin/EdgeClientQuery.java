@@ -51,17 +51,10 @@ final class EdgeClientQuery {
     static Answer fetch(URI edge, String client, Map<String, String> probe) throws InterruptedException {
         URI url = edge.resolve(ClientLookup.PATH);
         try {
-            HttpResponse<String> answer = HttpClient.newBuilder()
-                    .connectTimeout(TIMEOUT)
-                    .build()
-                    .send(
-                            HttpRequest.newBuilder(URI.create(url + "?id=" + encode(client)
-                                            + probe.entrySet().stream()
-                                                    .map(each -> "&" + each.getKey() + "=" + encode(each.getValue()))
-                                                    .collect(Collectors.joining())))
-                                    .timeout(TIMEOUT)
-                                    .build(),
-                            BodyHandlers.ofString());
+            HttpResponse<String> answer = get(URI.create(url + "?id=" + encode(client)
+                    + probe.entrySet().stream()
+                            .map(each -> "&" + each.getKey() + "=" + encode(each.getValue()))
+                            .collect(Collectors.joining())));
             return switch (answer.statusCode()) {
                 case FOUND -> summarize(url, new ObjectMapper().readTree(answer.body()));
                 case NONE -> noReport(url + " knows no such client, or is no edge");
@@ -74,6 +67,13 @@ final class EdgeClientQuery {
         } catch (IOException e) {
             return noReport(url + " does not answer (" + e.getClass().getSimpleName() + ")");
         }
+    }
+
+    static HttpResponse<String> get(URI url) throws IOException, InterruptedException {
+        return HttpClient.newBuilder()
+                .connectTimeout(TIMEOUT)
+                .build()
+                .send(HttpRequest.newBuilder(url).timeout(TIMEOUT).build(), BodyHandlers.ofString());
     }
 
     private static String encode(String text) {

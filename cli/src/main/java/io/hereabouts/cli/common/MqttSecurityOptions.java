@@ -3,6 +3,7 @@ package io.hereabouts.cli.common;
 import com.hivemq.client.mqtt.MqttClientSslConfig;
 import com.hivemq.client.mqtt.MqttClientSslConfigBuilder;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
+import io.hereabouts.schemas.settings.PemFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,8 @@ public final class MqttSecurityOptions {
     private MqttClientSslConfig encryption() throws InputException {
         MqttClientSslConfigBuilder config = MqttClientSslConfig.builder();
         if (authorities != null) {
-            config = config.trustManagerFactory(PemFiles.trust(authorities));
+            Path file = authorities;
+            config = config.trustManagerFactory(InputException.checked("", () -> PemFiles.trust("--cafile", file)));
         }
         if (certificate == null && key == null) {
             return config.build();
@@ -70,6 +72,10 @@ public final class MqttSecurityOptions {
         if (certificate == null || key == null) {
             throw new InputException("expected --cert and --key together");
         }
-        return config.keyManagerFactory(PemFiles.identity(certificate, key)).build();
+        Path chain = certificate;
+        Path secret = key;
+        return config.keyManagerFactory(
+                        InputException.checked("", () -> PemFiles.identity("--cert", chain, "--key", secret)))
+                .build();
     }
 }

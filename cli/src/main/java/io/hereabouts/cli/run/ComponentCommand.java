@@ -106,7 +106,8 @@ public abstract class ComponentCommand implements Callable<Integer> {
             mixinStandardHelpOptions = true,
             description = {
                 "Runs an edge, an MQTT 5 broker, until SIGTERM. Each has an id and a port of its own.",
-                "Waits for Kafka and its topics up to kafka.start-timeout; prints one line when it is ready."
+                "Waits for Kafka and its topics up to kafka.start-timeout; prints one line when it is ready.",
+                "With --set edge.mode=field it needs no Kafka; see docs/guides/field-edges.md."
             })
     public static final class Edge extends ComponentCommand {
         Edge() {

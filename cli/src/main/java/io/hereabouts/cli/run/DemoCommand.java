@@ -6,6 +6,7 @@ import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.ShutdownHook;
 import io.hereabouts.launcher.StartException;
 import io.hereabouts.launcher.demo.Demo;
+import io.hereabouts.launcher.demo.FieldDemo;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.settings.DurationConverter;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -60,6 +62,11 @@ public final class DemoCommand implements Callable<Integer> {
             defaultValue = "0",
             description = "MQTT port; default: any free one")
     private int port;
+
+    @Option(
+            names = "--field",
+            description = "show a field edge that loses its uplink, goes on, and catches up; for 15s by default")
+    private boolean field;
 
     @Spec
     private CommandSpec spec;
@@ -106,6 +113,9 @@ public final class DemoCommand implements Callable<Integer> {
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
                 EmbeddedStack stack =
                         EmbeddedStack.launch(settings, endpoint.metrics(), city.entities(), health, line -> {})) {
+            if (field) {
+                return new FieldDemo(directory.resolve("bus"), stack.mqttPort(), rate, this::print).run(limit, end);
+            }
             print("a city of " + city.entities().size() + " entities; MQTT on 127.0.0.1:" + stack.mqttPort()
                     + ": any MQTT 5 client can join, for example");
             print("  ./hereabouts sub -p " + stack.mqttPort() + " -t 'traffic/#' -v");
@@ -116,7 +126,8 @@ public final class DemoCommand implements Callable<Integer> {
 
     private Duration limit() throws InputException {
         return InputException.checked(
-                "--for: ", () -> duration == null ? Duration.ofDays(36_500) : DurationConverter.parse(duration));
+                "--for: ",
+                () -> DurationConverter.parse(Objects.requireNonNullElse(duration, field ? "15s" : "36500d")));
     }
 
     private void print(String line) {

@@ -40,6 +40,28 @@ public record Region(int level, int column, int row) {
         return EARTH;
     }
 
+    /** The region with this id, which must be {@linkplain NeighborhoodId#isRegion that of one}. */
+    public static Region of(NeighborhoodId id) {
+        int[] cell = Grid.cellOf(id.handle());
+        return new Region(cell[0], cell[1], cell[2]);
+    }
+
+    /**
+     * West, east, north and south in degrees; west is greater if it crosses the antimeridian. Not for {@link #NOWHERE}.
+     */
+    public double[] bounds() {
+        double size = 360.0 / (1 << level);
+        double east = (column + 2) * size - 180;
+        return level == 0
+                ? new double[] {-180, 180, 90, -90}
+                : new double[] {
+                    column * size - 180,
+                    east > 180 ? east - 360 : east,
+                    Math.min(90, (row + 2) * size - 90),
+                    Math.max(-90, row * size - 90)
+                };
+    }
+
     /** Whether the region with this id holds all of the area. */
     public static boolean holds(NeighborhoodId region, Area area) {
         Envelope box = area.boxes().get(0);

@@ -176,9 +176,14 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
      */
     public static EdgeConfig of(EdgeId edge, StackSettings settings, KafkaConnection kafka, Optional<Path> sessions)
             throws InvalidSettingsException {
+        return builder(edge, settings, kafka).sessions(sessions).build();
+    }
+
+    /** Begins with what {@link #of} makes, but with messages without entity in memory. */
+    public static Builder builder(EdgeId edge, StackSettings settings, KafkaConnection kafka)
+            throws InvalidSettingsException {
         return builder(edge, kafka, Settings.topics(settings))
                 .listen(Listeners.of(settings.mqtt()))
-                .sessions(sessions)
                 .maxPacket(settings.mqtt().maxPacket())
                 .descriptors(Settings.descriptorLimits(settings))
                 .bridge(bridged(settings))
@@ -197,8 +202,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
                 .retainedBytes(settings.edge().retainedBytes())
                 .strictEntities(settings.edge().strictEntities())
                 .propertyPrefix(settings.mqtt().propertyPrefix().orElse(""))
-                .locationMaxAge(settings.edge().locationMaxAge())
-                .build();
+                .locationMaxAge(settings.edge().locationMaxAge());
     }
 
     /**

@@ -10,6 +10,7 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +53,11 @@ final class ExactTests {
         this.nanos = nanos;
     }
 
-    /** Whether the client is inside the message's geofence, if that has one. */
+    /** Whether the client is inside the message's geofence, if that has one. A field edge tests its clients itself. */
     boolean isInside(String client, Message message) {
-        return message.geofence() == null || table.locations().isInside(client, message.geofence());
+        return message.geofence() == null
+                || UplinkProtocol.isFieldEdge(client)
+                || table.locations().isInside(client, message.geofence());
     }
 
     /** Whether the message meets the subscription's geofence and content filter. */

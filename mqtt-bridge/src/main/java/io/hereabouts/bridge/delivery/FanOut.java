@@ -7,9 +7,11 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +101,9 @@ public final class FanOut {
         int[] count = {0};
         Consumer<Subscription> counting = each.andThen(candidate -> count[0]++);
         if (near.isPresent() && near.get().stream().mapToLong(table::countOf).sum() <= (long) FEW * unfenced) {
-            for (String client : near.get()) {
+            Set<String> clients = new HashSet<>(near.get());
+            clients.addAll(table.fieldEdges());
+            for (String client : clients) {
                 for (Subscription subscription : table.ofClient(client)) {
                     if (subscription.isRouted()
                             && subscription.topicFilter().matches(topic)
@@ -141,7 +145,8 @@ public final class FanOut {
     private static boolean isLocal(Subscription subscription, Publication publication) {
         return subscription.options().noLocal()
                 && !publication.getEdge().isEmpty()
-                && subscription.client().equals(publication.getPublisher());
+                && (subscription.client().equals(publication.getPublisher())
+                        || UplinkProtocol.isOrigin(subscription.client(), publication));
     }
 
     private List<Subscription> ofChosenMember(List<Subscription> members, Message message) {

@@ -16,7 +16,7 @@ final class Progress {
     final @Nullable Watermarks seen;
 
     /** What it had had when it was restored. */
-    private final @Nullable Watermarks restored;
+    final @Nullable Watermarks restored;
 
     /** Whether {@link CatchUp} reads for it, instead of the edge's consumer. */
     boolean catchingUp;

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,49 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                         ByteBuffer.wrap(back.framed()),
                         needs),
                 pages);
+    }
+
+    /**
+     * A queue from which the outbox can be resumed in another log: it begins at the first copy that the client may
+     * lack, and has the watermarks that the outbox was restored with. It lists only the QoS 2 copies in flight, as
+     * received, so that their packet ids are released. Retained and shared copies are left out.
+     */
+    public static StoredQueue toResume(Outbox outbox, LogPosition consumed) {
+        CopyQueue waiting = outbox.waiting;
+        LogPosition position = outbox.progress.position(consumed);
+        long offset = Stream.of(
+                        outbox.window.copies().stream(),
+                        waiting.front().stream(),
+                        waiting.pages().stream().flatMap(page -> page.copies(outbox.client).stream()),
+                        waiting.back().stream())
+                .map(copies -> copies.filter(
+                                copy -> copy.state != Copy.State.RECEIVED && copy.recipient.isReproducible())
+                        .findFirst())
+                .flatMap(Optional::stream)
+                .mapToLong(copy -> copy.ref.offset())
+                .findFirst()
+                .orElse(position.offset());
+        List<Copy> exchanges = outbox.window.copies().stream()
+                .filter(copy -> copy.recipient.qos() == 2)
+                .toList();
+        Watermarks restored = outbox.progress.restored;
+        return new StoredQueue(
+                position.edge().value(),
+                offset,
+                restored == null ? List.of() : restored.toList(),
+                true,
+                exchanges.stream().map(copy -> -copy.packetId).toList(),
+                ByteBuffer.wrap(Page.of(exchanges).framed()),
+                0L,
+                0,
+                ByteBuffer.wrap(Page.of(List.of()).framed()),
+                Map.of());
+    }
+
+    /** An empty queue at an offset of an edge's deliveries. */
+    public static StoredQueue emptyAt(EdgeId edge, long offset) {
+        ByteBuffer none = ByteBuffer.wrap(Page.of(List.of()).framed());
+        return new StoredQueue(edge.value(), offset, List.of(), true, List.of(), none, 0L, 0, none, Map.of());
     }
 
     /**

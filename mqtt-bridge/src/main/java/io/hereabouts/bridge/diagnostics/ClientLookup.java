@@ -35,11 +35,12 @@ public final class ClientLookup implements Lookup {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final ClientReports clients;
-    private final Explanation.Stack stack;
+    private final Explanation.@Nullable Stack stack;
     /** An explanation reads whole Kafka topics, on one of the threads that health is answered by. */
     private final Semaphore explaining = new Semaphore(2);
 
-    public ClientLookup(ClientReports clients, Explanation.Stack stack) {
+    /** @param stack null for a field edge */
+    public ClientLookup(ClientReports clients, Explanation.@Nullable Stack stack) {
         this.clients = clients;
         this.stack = stack;
     }
@@ -68,6 +69,9 @@ public final class ClientLookup implements Lookup {
 
     private List<Explanation.Path> explain(String client, EntityId entity, @Nullable TopicName topic)
             throws TimeoutException {
+        if (stack == null) {
+            throw new IllegalArgumentException("a field edge has no routers to ask about an entity");
+        }
         if (!explaining.tryAcquire()) {
             throw new TimeoutException("other explanations are under way, try again");
         }

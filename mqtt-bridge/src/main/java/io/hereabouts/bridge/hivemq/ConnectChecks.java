@@ -13,6 +13,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -118,6 +119,12 @@ final class ConnectChecks {
     Optional<RefusedConnect> authorize(Connection connection, ConnectPacket connect, Acl acl) {
         BiPredicate<String, Optional<EntityId>> permitted =
                 (topic, entity) -> security.mayPublish(Optional.of(acl), topic, entity);
+        if (UplinkProtocol.isFieldEdge(connection.client) && !acl.relays()) {
+            return Optional.of(new RefusedConnect(
+                    "field_edge",
+                    ReasonCode.NOT_AUTHORIZED,
+                    "not authorized to be a field edge: no role of the user has 'relays'"));
+        }
         if (connection.connect.refused().isPresent()) {
             return connect.getWillPublish()
                     .flatMap(will -> check(

@@ -6,6 +6,7 @@ import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.security.Security;
@@ -15,6 +16,7 @@ import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +40,16 @@ public final class Interceptors {
     private final ConnectInterceptor connects;
     private final List<ClientInterceptor> packets;
 
-    /** The features that SUBSCRIBE and UNSUBSCRIBE go to, and that count what a subscriber loses. */
-    public record ForSubscribers(SubscriptionService subscriptions, StatusTopics statuses, Outboxes outboxes) {}
+    /**
+     * The features that SUBSCRIBE and UNSUBSCRIBE go to, and that count what a subscriber loses.
+     *
+     * @param fieldEdges empty if this edge cannot be an uplink
+     */
+    public record ForSubscribers(
+            SubscriptionService subscriptions,
+            StatusTopics statuses,
+            Outboxes outboxes,
+            Optional<FieldEdges> fieldEdges) {}
 
     public Interceptors(
             EdgeRuntime runtime,
@@ -52,8 +62,8 @@ public final class Interceptors {
         this.runtime = runtime;
         this.broker = broker;
         this.outboxes = out.outboxes();
-        this.connects = new ConnectInterceptor(
-                new SessionConnection.Shared(runtime, security, sessions, publishing, out.subscriptions(), outboxes));
+        this.connects =
+                new ConnectInterceptor(new SessionConnection.Shared(runtime, security, sessions, publishing, out));
         this.packets = List.of(
                 new SubscribeInterceptor(runtime, security, out.subscriptions(), out.statuses()),
                 new UnsubscribeInterceptor(runtime, broker, out.subscriptions()));

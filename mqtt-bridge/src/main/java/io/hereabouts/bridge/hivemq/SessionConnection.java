@@ -3,8 +3,8 @@ package io.hereabouts.bridge.hivemq;
 import com.hivemq.extension.sdk.api.client.parameter.ConnectionInformation;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Outbound;
-import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
+import io.hereabouts.bridge.hivemq.internal.PublishIntake;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
@@ -13,11 +13,11 @@ import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.Sessions;
-import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,17 +32,18 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
             Security security,
             Sessions sessions,
             Publishing publishing,
-            SubscriptionService subscriptions,
-            Outboxes outboxes) {}
+            Interceptors.ForSubscribers out) {}
 
     private final Shared edge;
     private final Connection connection;
     private final ClientPipeline pipeline;
+    private final boolean isFieldEdge;
     private volatile @Nullable Request request;
 
     SessionConnection(Shared edge, Connection connection, ConnectionInformation information) {
         this.edge = edge;
         this.connection = connection;
+        this.isFieldEdge = UplinkProtocol.isFieldEdge(connection.client);
         this.pipeline = ClientPipeline.of(
                 information,
                 this,
@@ -56,7 +57,8 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
 
     @Override
     public void authenticated(boolean sessionPresent, long sessionExpirySeconds) {
-        Optional<RefusedConnect> denied = connection.connect.will().flatMap(this::authorize);
+        Optional<RefusedConnect> denied =
+                connection.connect.will().flatMap(this::authorize).or(this::checkUplink);
         if (denied.isPresent()) {
             refuse(denied.get().metricTag(), denied.get().code(), denied.get().reason());
             return;
@@ -72,6 +74,15 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
                 connection.connect.will().orElse(null),
                 sessionPresent);
         edge.sessions().connect(this);
+    }
+
+    private Optional<RefusedConnect> checkUplink() {
+        return isFieldEdge && edge.out().fieldEdges().isEmpty()
+                ? Optional.of(new RefusedConnect(
+                        "field_edge",
+                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                        "a field edge cannot be the uplink of another; link them by overlay.port"))
+                : Optional.empty();
     }
 
     /** By another extension's permissions, which HiveMQ checks only for a will that it has itself. */
@@ -91,7 +102,8 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
 
     @Override
     public void tooLarge(int qos) {
-        edge.outboxes()
+        edge.out()
+                .outboxes()
                 .discarded(
                         connection.client,
                         qos,
@@ -119,12 +131,16 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
 
     @Override
     public void accept(boolean sessionPresent, ReceivedPublishes received) {
-        var location = new ConnectionLocation(edge.runtime(), edge.subscriptions(), connection);
-        var unused = connection.contentFilters().update(edge.subscriptions().table());
+        var location = new ConnectionLocation(edge.runtime(), edge.out().subscriptions(), connection);
+        var unused =
+                connection.contentFilters().update(edge.out().subscriptions().table());
+        PublishIntake intake = new InboundPublishes(
+                edge.runtime(), edge.security(), edge.publishing(), connection, received, location);
         pipeline.accept(
                 sessionPresent,
-                new InboundPublishes(
-                        edge.runtime(), edge.security(), edge.publishing(), connection, received, location));
+                isFieldEdge
+                        ? new UplinkIntake(edge, edge.out().fieldEdges().orElseThrow(), connection, pipeline, intake)
+                        : intake);
     }
 
     @Override
@@ -162,7 +178,13 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
     @Override
     public void send(List<Outbound> packets, @Nullable Runnable written) {
         pipeline.send(
-                packets, written == null ? null : () -> edge.runtime().loop().execute(written));
+                isFieldEdge
+                        ? packets.stream()
+                                .map(packet ->
+                                        UplinkIntake.wrap(packet, edge.runtime().now()))
+                                .toList()
+                        : packets,
+                written == null ? null : () -> edge.runtime().loop().execute(written));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -120,7 +121,8 @@ final class SubscribeRules {
         TopicFilter inner = subscribed.topicFilter();
         boolean shared = !subscribed.share().isNone();
         boolean status = HiddenTopics.isStatus(inner.value());
-        if (HiddenTopics.isHidden(inner.value()) || (shared && status)) {
+        boolean membersOnly = UplinkProtocol.isFieldEdge(client) && inner.equals(HiddenTopics.ACCESS);
+        if ((HiddenTopics.isHidden(inner.value()) && !membersOnly) || (shared && status)) {
             return new Refuse(
                     "hidden_topic",
                     ReasonCode.TOPIC_FILTER_INVALID,

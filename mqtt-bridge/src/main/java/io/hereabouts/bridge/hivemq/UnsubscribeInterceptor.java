@@ -145,7 +145,7 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
                     rewritten.add(HiddenTopics.placeholder(i));
                 } else {
                     rewritten.add(
-                            ids.isEmpty() || HiddenTopics.isStatus(filter)
+                            ids.isEmpty() || ids.contains("") || HiddenTopics.isStatus(filter)
                                     ? filter
                                     : HiddenTopics.hideSubscribed(client, ids.get(0), filter));
                 }

@@ -15,6 +15,7 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -77,6 +78,19 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
     /** Passes on the warning, or empty, and the number of entities of a neighborhood, if this edge holds it. */
     public void describe(NeighborhoodId neighborhood, ObjIntConsumer<String> to) {
         board.of(neighborhood).ifPresent(status -> to.accept(status.warning(), status.entities()));
+    }
+
+    /** The status of a neighborhood, if this edge holds it. */
+    public Optional<NeighborhoodStatus> of(NeighborhoodId neighborhood) {
+        return board.of(neighborhood)
+                .map(status -> new NeighborhoodStatus(
+                        neighborhood.value(),
+                        status.worldVersion(),
+                        status.entities(),
+                        status.missing(),
+                        status.reason(),
+                        status.warning(),
+                        null));
     }
 
     /** Records the status in a resolver's answer. To be called while the request is still open. */

@@ -2,11 +2,13 @@ package io.hereabouts.bridge.publish;
 
 import io.hereabouts.bridge.runtime.EdgeProducer;
 import io.hereabouts.bridge.runtime.EdgeProducers;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,9 +22,9 @@ import org.apache.kafka.common.header.internals.RecordHeader;
  * are submitted. Nobody waits for publications of QoS 0, so those in flight are bounded in bytes. Thread-safe; never
  * blocks.
  */
-public final class PublicationWriter {
+public final class PublicationWriter implements Publishing.Sink {
 
-    static final Callback NO_CALLBACK = (sender, at, done) -> done.complete(null);
+    private static final Callback NO_CALLBACK = (sender, at, done) -> done.complete(null);
 
     private final EdgeProducer producer;
     private final EdgeProducer qos2Producer;
@@ -120,6 +122,11 @@ public final class PublicationWriter {
         return qos == 0
                 ? qos0.reserve(publication.length, () -> write(producer, key, publication, headers, NO_CALLBACK))
                 : write(qos2Producer, key, publication, headers, NO_CALLBACK);
+    }
+
+    @Override
+    public CompletableFuture<Void> write(int qos, String key, Publication publication) {
+        return write(qos, key, Framing.encode(publication), NO_CALLBACK);
     }
 
     /** Writes a publication as {@link Publishing#write} describes, and another record after it. */

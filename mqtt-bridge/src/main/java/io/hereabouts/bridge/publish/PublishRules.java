@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,8 @@ public final class PublishRules {
         GEOFENCE,
         TOO_COSTLY,
         NOT_ACTIVE,
+        JOURNAL_FULL,
+        MALFORMED,
         BUG
     }
 
@@ -64,19 +67,23 @@ public final class PublishRules {
     private final Predicate<EntityId> known;
     private final Predicate<Facts> canRetain;
     private final BooleanSupplier kafkaDown;
+    private final Supplier<Optional<String>> full;
 
     /**
      * @param property the user property that names the entity, for the texts of refusals
      * @param known whether an entity may be published about
      * @param canRetain whether there is memory to retain a message
      * @param kafkaDown whether Kafka is known not to answer
+     * @param full see {@link Publishing.Sink#full}
      */
     PublishRules(
             String property,
             int maxPayloadBytes,
             Predicate<EntityId> known,
             Predicate<Facts> canRetain,
-            BooleanSupplier kafkaDown) {
+            BooleanSupplier kafkaDown,
+            Supplier<Optional<String>> full) {
+        this.full = full;
         this.property = property;
         this.maxPayloadBytes = maxPayloadBytes;
         this.known = known;
@@ -92,9 +99,9 @@ public final class PublishRules {
     public Decision decide(Facts facts, Predicate<EntityId> permitted) {
         Decision decision = decideWill(facts, permitted);
         // at QoS 2 it is accepted nevertheless, and written when Kafka answers
-        return decision instanceof Accept && kafkaDown.getAsBoolean() && facts.qos() != EXACTLY_ONCE
-                ? kafkaDown()
-                : decision;
+        Optional<Refuse> refusal =
+                decision instanceof Accept ? unavailable(facts.qos() != EXACTLY_ONCE) : Optional.empty();
+        return refusal.isPresent() ? refusal.get() : decision;
     }
 
     /** As {@link #decide}, for a will: it is published later, so Kafka's present state does not matter. */
@@ -137,10 +144,7 @@ public final class PublishRules {
 
     /** Checks a message without entity on a bridged topic. */
     public Optional<Refuse> checkBridged(Facts facts) {
-        return checkBridgedWill(facts)
-                .or(() -> kafkaDown.getAsBoolean() && facts.qos() == AT_LEAST_ONCE
-                        ? Optional.of(kafkaDown())
-                        : Optional.empty());
+        return checkBridgedWill(facts).or(() -> unavailable(facts.qos() == AT_LEAST_ONCE));
     }
 
     /** As {@link #checkBridged}, for a will. */
@@ -150,10 +154,7 @@ public final class PublishRules {
 
     /** Checks a message without entity that has a location or a geofence. */
     public Optional<Refuse> checkLocated(Facts facts) {
-        return checkLocatedWill(facts)
-                .or(() -> kafkaDown.getAsBoolean() && facts.qos() != EXACTLY_ONCE
-                        ? Optional.of(kafkaDown())
-                        : Optional.empty());
+        return checkLocatedWill(facts).or(() -> unavailable(facts.qos() != EXACTLY_ONCE));
     }
 
     /** As {@link #checkLocated}, for a will. */
@@ -188,8 +189,11 @@ public final class PublishRules {
                 what + " can be retained, the limit is edge.retained-bytes");
     }
 
-    private static Refuse kafkaDown() {
-        return new Refuse(Reason.KAFKA_DOWN, ReasonCode.QUOTA_EXCEEDED, "Kafka does not answer, try again later");
+    private Optional<Refuse> unavailable(boolean needsKafka) {
+        return needsKafka && kafkaDown.getAsBoolean()
+                ? Optional.of(new Refuse(
+                        Reason.KAFKA_DOWN, ReasonCode.QUOTA_EXCEEDED, "Kafka does not answer, try again later"))
+                : full.get().map(why -> new Refuse(Reason.JOURNAL_FULL, ReasonCode.QUOTA_EXCEEDED, why));
     }
 
     private @Nullable Refuse tooLarge(int payloadBytes, long otherBytes, String where) {

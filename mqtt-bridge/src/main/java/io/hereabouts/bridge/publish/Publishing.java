@@ -7,6 +7,7 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.Framing;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -14,6 +15,17 @@ import java.util.function.Predicate;
 
 /** Decides on what clients publish, and writes it to Kafka. Thread-safe; nothing blocks. */
 public final class Publishing {
+
+    /** Writes publications without RETAIN: to Kafka, or to the journal of a field edge. */
+    public interface Sink {
+        /** As {@link Publishing#write}. */
+        CompletableFuture<Void> write(int qos, String key, Publication publication);
+
+        /** Why it has no space for any publication now; empty if it has. */
+        default Optional<String> full() {
+            return Optional.empty();
+        }
+    }
 
     /** Writes publications with RETAIN. */
     public interface RetainedSink {
@@ -37,7 +49,7 @@ public final class Publishing {
 
     private final EdgeRuntime runtime;
     private final BooleanSupplier kafkaDown;
-    private final PublicationWriter writer;
+    private final Sink writer;
     private final RetainedSink retained;
     private final PublishRules rules;
     private final BufferLimit qos2 = new BufferLimit(MAX_QOS_2_BYTES);
@@ -46,7 +58,7 @@ public final class Publishing {
     public Publishing(
             EdgeRuntime runtime,
             BooleanSupplier kafkaDown,
-            PublicationWriter writer,
+            Sink writer,
             RetainedSink retained,
             Predicate<EntityId> known) {
         this.runtime = runtime;
@@ -58,7 +70,8 @@ public final class Publishing {
                 runtime.config().publish().maxPayload(),
                 known,
                 this::canRetain,
-                kafkaDown);
+                kafkaDown,
+                writer::full);
     }
 
     public PublishRules rules() {
@@ -99,9 +112,7 @@ public final class Publishing {
      * @param key the entity, or {@link Keys#withoutEntity}
      */
     public CompletableFuture<Void> write(int qos, String key, Publication publication) {
-        return publication.getRetain()
-                ? retained.write(qos, key, publication)
-                : writer.write(qos, key, Framing.encode(publication), PublicationWriter.NO_CALLBACK);
+        return publication.getRetain() ? retained.write(qos, key, publication) : writer.write(qos, key, publication);
     }
 
     /** As {@link #write}, for a PUBLISH of QoS 2, which its session has to store first. */

@@ -9,6 +9,7 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidOffsetException;
@@ -31,12 +32,19 @@ final class RetainedWriter implements Publishing.RetainedSink {
     private final int partitions;
     private final RetainedTable table;
     private final BrokerRetained broker;
+    private final InstantSource clock;
 
     /**
      * @param topic {@code retained}
      * @param table where memory is reserved for what is in flight
      */
-    RetainedWriter(PublicationWriter publications, String topic, RetainedTable table, BrokerRetained broker) {
+    RetainedWriter(
+            PublicationWriter publications,
+            String topic,
+            RetainedTable table,
+            BrokerRetained broker,
+            InstantSource clock) {
+        this.clock = clock;
         this.broker = broker;
         this.publications = publications;
         this.producer = publications.producer();
@@ -56,6 +64,8 @@ final class RetainedWriter implements Publishing.RetainedSink {
         byte[] publication = Framing.encode(message);
         boolean clears = !message.getPayload().hasRemaining();
         RetainedKey key = new RetainedKey(message.getTopic(), entity);
+        // Kafka refuses a timestamp from the future, and the clock of a field edge may be wrong
+        long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
         long bytes = clears ? 0 : Retained.bytes(key, publication.length);
         table.reserve(bytes);
         return publications
@@ -65,19 +75,18 @@ final class RetainedWriter implements Publishing.RetainedSink {
                                 new InvalidOffsetException("Kafka returned no offset for the publication"));
                         return;
                     }
-                    sender.send(
-                            record(key, at, message.getEventTime(), clears ? null : publication), (offset, failure) -> {
-                                if (failure == null) {
-                                    done.complete(null);
-                                } else {
-                                    done.completeExceptionally(failure);
-                                }
-                            });
+                    sender.send(record(key, at, time, clears ? null : publication), (offset, failure) -> {
+                        if (failure == null) {
+                            done.complete(null);
+                        } else {
+                            done.completeExceptionally(failure);
+                        }
+                    });
                 })
                 .whenComplete((ok, failure) -> table.reserve(-bytes))
                 .thenCompose(stored -> Keys.isEntity(entity)
                         ? CompletableFuture.<Void>completedStage(null)
-                        : broker.removeUpTo(key.topic(), message.getEventTime()).thenAccept(later -> {}));
+                        : broker.removeUpTo(key.topic(), time).thenAccept(later -> {}));
     }
 
     @Override

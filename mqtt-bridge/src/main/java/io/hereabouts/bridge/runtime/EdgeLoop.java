@@ -25,14 +25,15 @@ public final class EdgeLoop implements Executor, AutoCloseable {
     private final ExecutorService thread;
     private final ScheduledExecutorService timer;
 
-    EdgeLoop(String name) {
+    /** Starts a thread of this name. */
+    public EdgeLoop(String name) {
         thread = Executors.newSingleThreadExecutor(task -> daemon(task, name));
         timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, name + "-timer"));
     }
 
     /** Runs the task every interval, unless the last run is still waiting for its turn. */
     @SuppressWarnings("FutureReturnValueIgnored") // guarded() lets nothing out
-    void every(Duration interval, Runnable task) {
+    public void every(Duration interval, Runnable task) {
         AtomicBoolean waiting = new AtomicBoolean();
         timer.scheduleAtFixedRate(
                 () -> {

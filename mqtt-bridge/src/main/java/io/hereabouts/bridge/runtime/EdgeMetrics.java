@@ -62,12 +62,12 @@ public final class EdgeMetrics {
                 "will_second_entity will_bad_entity will_unknown_entity will_too_large will_retained_full"
                         + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
                         + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug"
-                        + " location location_pinned will_location will_geofence");
+                        + " location location_pinned will_location will_geofence field_edge");
         refusals("connection", "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header");
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized too_large unknown_entity retained_full kafka_down"
-                        + " dollar_topic bug location geofence too_costly not_active");
+                        + " dollar_topic bug location geofence too_costly not_active journal_full malformed");
         refusals(
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"

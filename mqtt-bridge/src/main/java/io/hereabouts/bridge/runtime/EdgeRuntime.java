@@ -21,6 +21,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The life cycle that the features of an edge plug into. While it is constructed, a feature registers its timers,
@@ -49,7 +50,7 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     private final EdgeMetrics metrics;
     private final Clock clock;
     private final EdgeLoop loop;
-    private final Admin admin;
+
     private final String runId = Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX);
     private final Started owned = new Started();
     private final List<Runnable> beforeClients = new CopyOnWriteArrayList<>();
@@ -61,6 +62,8 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     private final CompletableFuture<String> fenced = new CompletableFuture<>();
     private final CompletableFuture<String> end = new CompletableFuture<>();
     private volatile boolean vacant;
+    private final Object adminLock = new Object();
+    private @Nullable Admin admin;
 
     /** Starts the edge's thread. */
     public EdgeRuntime(EdgeConfig config, MeterRegistry registry, Clock clock) {
@@ -68,8 +71,7 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         this.metrics = new EdgeMetrics(registry);
         this.clock = clock;
         this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + config.edge()));
-        this.admin = Admin.create(config.kafka().base(clientId("admin")));
-        owned.add(() -> admin.close(Duration.ZERO));
+        owned.add(this::closeAdmin);
     }
 
     public EdgeConfig config() {
@@ -139,9 +141,22 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         return own(TopicReader.open(config.kafka().consumer(clientId(part))));
     }
 
-    /** The edge's Kafka admin client. */
+    /** The edge's Kafka admin client, made when it is first needed: a field edge has none. */
     public Admin admin() {
-        return admin;
+        synchronized (adminLock) {
+            if (admin == null) {
+                admin = Admin.create(config.kafka().base(clientId("admin")));
+            }
+            return admin;
+        }
+    }
+
+    private void closeAdmin() {
+        synchronized (adminLock) {
+            if (admin != null) {
+                admin.close(Duration.ZERO);
+            }
+        }
     }
 
     /** Starts the follower now, includes it in the edge's health, and closes it with the edge. */

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.security;
 
+import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -42,8 +43,10 @@ public final class Acl {
     private final List<Publish> publishing;
     private final List<Subscribe> subscribing;
     private final Optional<Location> pinned;
+    private final boolean relays;
 
-    Acl(List<Publish> publishing, List<Subscribe> subscribing, Optional<Location> pinned) {
+    Acl(List<Publish> publishing, List<Subscribe> subscribing, Optional<Location> pinned, boolean relays) {
+        this.relays = relays;
         this.pinned = pinned;
         this.publishing = List.copyOf(publishing);
         this.subscribing = List.copyOf(subscribing);
@@ -74,8 +77,9 @@ public final class Acl {
      */
     public boolean maySubscribe(
             TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence) {
+        boolean membersOnly = relays && topicFilter.equals(HiddenTopics.ACCESS);
         for (Subscribe grant : subscribing) {
-            if (grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter))
+            if ((membersOnly || grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)))
                     && grant.within().covers(neighborhood)
                     && (grant.geofences() || !geofence)) {
                 return true;
@@ -109,6 +113,11 @@ public final class Acl {
         }
     }
 
+    /** Whether the client may be a field edge. */
+    public boolean relays() {
+        return relays;
+    }
+
     /** Where the security file says that the client is; it may not report a location then. */
     public Optional<Location> pinned() {
         return pinned;
@@ -123,7 +132,8 @@ public final class Acl {
         return other instanceof Acl that
                 && publishing.equals(that.publishing)
                 && subscribing.equals(that.subscribing)
-                && pinned.equals(that.pinned);
+                && pinned.equals(that.pinned)
+                && relays == that.relays;
     }
 
     @Override

@@ -55,7 +55,8 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
     }
 
     /** Loads the entities now if they are needed, and later when a changed security file needs their categories. */
-    void load(BooleanSupplier needsCategories) {
+    @Override
+    public void load(BooleanSupplier needsCategories) {
         loadIfNeeded(needsCategories.getAsBoolean());
         runtime.config().mqtt().security().ifPresent(settings -> {
             long millis = settings.reload().toMillis();
@@ -90,8 +91,8 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
         }
     }
 
-    /** Follows the members of these neighborhoods from now on. */
-    synchronized void follow(Set<NeighborhoodId> neighborhoods) {
+    @Override
+    public synchronized void follow(Set<NeighborhoodId> neighborhoods) {
         wanted = Set.copyOf(neighborhoods);
         if (neighborhoods.isEmpty()) {
             return;
@@ -130,7 +131,8 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
     }
 
     /** Whether the world has the entity; false if entities are not loaded. */
-    boolean exists(EntityId entity) {
+    @Override
+    public boolean exists(EntityId entity) {
         EntityReader known = entities;
         return known != null && known.contains(entity);
     }

@@ -4,6 +4,8 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** What an edge knows of entities. It answers "no" or "none" for what it has not read yet. Thread-safe. */
 interface EntityLookup {
@@ -20,6 +22,17 @@ interface EntityLookup {
             return false;
         }
     };
+
+    /** Whether the world has the entity. */
+    default boolean exists(EntityId entity) {
+        return false;
+    }
+
+    /** Begins to read what is needed: the categories of entities as soon as they are. */
+    default void load(BooleanSupplier needsCategories) {}
+
+    /** Follows the members of these neighborhoods from now on. */
+    default void follow(Set<NeighborhoodId> neighborhoods) {}
 
     /** The categories of an entity; none if the world does not have it. */
     List<Category> categories(EntityId entity);

@@ -46,13 +46,14 @@ record Policy(
     Acl acl(Identity identity, Set<String> names) {
         List<Acl.Publish> publishing = new ArrayList<>();
         List<Acl.Subscribe> subscribing = new ArrayList<>();
+        boolean relays = names.stream().map(roles::get).anyMatch(role -> role != null && role.relays());
         names.stream().sorted().map(roles::get).forEach(role -> {
             if (role != null) {
                 publishing.addAll(role.publishing(identity));
                 subscribing.addAll(role.subscribing(identity));
             }
         });
-        return new Acl(publishing, subscribing, identity.user().map(users::get).flatMap(User::location));
+        return new Acl(publishing, subscribing, identity.user().map(users::get).flatMap(User::location), relays);
     }
 
     boolean hasAny(Set<String> names) {

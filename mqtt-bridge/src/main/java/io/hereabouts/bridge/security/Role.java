@@ -9,8 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A role of the security file, whose variables are not yet filled in for a client. Immutable. */
-record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe) {
+/**
+ * A role of the security file, whose variables are not yet filled in for a client. Immutable.
+ *
+ * @param relays whether its clients may be field edges
+ */
+record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe, boolean relays) {
 
     /**
      * @param anything whether it covers all publications; if not and the lists are empty, it covers those without an

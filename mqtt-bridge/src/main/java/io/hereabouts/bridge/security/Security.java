@@ -3,14 +3,19 @@ package io.hereabouts.bridge.security;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.Generations;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -22,17 +27,49 @@ public final class Security {
 
     private final boolean strictEntities;
     private final Optional<AccessControl> access;
-    private final AuthorizedEntityCache entities;
+    private final EntityLookup entities;
     private final Audit audit;
 
     /** @throws IllegalStateException with everything that is wrong with the security file */
     public Security(EdgeRuntime runtime, Subscriptions subscriptions, Supplier<Generations> generations) {
+        this(runtime, subscriptions, new AuthorizedEntityCache(runtime, generations));
+    }
+
+    /** For a field edge, which knows nothing of entities but the members of neighborhoods. */
+    public static Security withMembers(
+            EdgeRuntime runtime, Subscriptions subscriptions, BiPredicate<NeighborhoodId, EntityId> members) {
+        return new Security(runtime, subscriptions, new EntityLookup() {
+            @Override
+            public void load(BooleanSupplier needsCategories) {
+                if (needsCategories.getAsBoolean()) {
+                    throw new IllegalStateException(
+                            "security.file grants publishing by categories, which a field edge does not know;"
+                                    + " use entities or neighborhoods");
+                }
+            }
+
+            @Override
+            public List<Category> categories(EntityId entity) {
+                return List.of();
+            }
+
+            @Override
+            public boolean contains(NeighborhoodId neighborhood, EntityId entity) {
+                return members.test(neighborhood, entity);
+            }
+        });
+    }
+
+    private Security(EdgeRuntime runtime, Subscriptions subscriptions, EntityLookup entities) {
         EdgeConfig config = runtime.config();
         this.strictEntities = config.publish().strictEntities();
         this.audit = new Audit(runtime.clock());
         // closed after the security file is no longer watched
         runtime.onClose(() -> subscriptions.hold(Set.of(), runtime.now()));
-        this.entities = runtime.own(new AuthorizedEntityCache(runtime, generations));
+        this.entities = entities;
+        if (entities instanceof AutoCloseable readers) {
+            runtime.own(readers);
+        }
         this.access = config.mqtt()
                 .security()
                 .map(settings -> runtime.own(AccessControl.open(

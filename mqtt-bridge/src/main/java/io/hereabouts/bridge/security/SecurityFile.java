@@ -162,8 +162,9 @@ final class SecurityFile {
                     grant.flag("geofences")));
             grant.done();
         }
+        boolean relays = written.flag("relays");
         written.done();
-        return new Role(publish, subscribe);
+        return new Role(publish, subscribe, relays);
     }
 
     private static List<Template> topics(Yaml grant) {

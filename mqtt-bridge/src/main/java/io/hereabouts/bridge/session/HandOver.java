@@ -162,7 +162,7 @@ final class HandOver {
 
     private boolean isReleasing(StoredClaim before) {
         return !before.edge().equals(edge.id())
-                && edge.peers().isResponsive(before.edge())
+                && (edge.peers().isResponsive(before.edge()) || before.id().equals(SessionTransfer.OFFERED))
                 && !before.cursor().getReleased();
     }
 

@@ -41,6 +41,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     final SessionWriter writer;
     final SessionStates states;
     final HandOver handOver;
+    final SessionTransfer transfer;
 
     private final EdgeContext edge;
     private final Sessions.Features features;
@@ -71,6 +72,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         this.handOver = new HandOver(edge, claims, states, writer, broker);
         this.connects = new Connects(edge, this, features.subscriptions(), broker, kafkaDown);
         this.adoption = new Adoption(edge);
+        this.transfer = new SessionTransfer(edge, this, features);
     }
 
     /** Restores the sessions of an earlier run. To be called first, when the registry has all that Kafka had. */
@@ -105,6 +107,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         }
         advance(key.client());
         states.held.update(key.client());
+        transfer.listeners.forEach(listener -> listener.changed(key.client()));
     }
 
     void advance(String client) {
@@ -143,6 +146,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         if (draining) {
             refuseWhileDraining(connection);
         } else {
+            transfer.listeners.forEach(listener -> listener.connecting(connection.request()));
             connects.add(connection);
         }
         advance(client);

@@ -104,7 +104,8 @@ final class SessionEncoder {
         });
         if (hasCursor || written.hasCursor) {
             out.add(new SessionLog.Entry(
-                    own.key(SessionKey.CURSOR), hasCursor ? Framing.encode(cursor(own, session, queue)) : null));
+                    own.key(SessionKey.CURSOR),
+                    hasCursor ? Framing.encode(cursor(own, session, queue, subscriptions)) : null));
         }
         written.hasCursor = hasCursor;
         for (String part : List.copyOf(written.parts.keySet())) {
@@ -115,7 +116,8 @@ final class SessionEncoder {
         }
     }
 
-    private SessionCursor cursor(OwnClaim own, @Nullable Session session, @Nullable StoredQueue queue) {
+    static SessionCursor cursor(
+            OwnClaim own, @Nullable Session session, @Nullable StoredQueue queue, SubscriptionTable subscriptions) {
         boolean released = own.phase == OwnClaim.Phase.GONE;
         LastLocation last = subscriptions.locations().last(own.client);
         StoredLocation location = last == null ? null : last.toRecord();

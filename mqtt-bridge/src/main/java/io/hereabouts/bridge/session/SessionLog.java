@@ -4,8 +4,8 @@ import io.hereabouts.schemas.kafka.SessionKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes to the Kafka topic {@code sessions}. */
-interface SessionLog {
+/** Writes to a {@link SessionStore}. */
+public interface SessionLog {
 
     /** @param value null deletes the key */
     @SuppressWarnings("ArrayRecordComponent") // never compared

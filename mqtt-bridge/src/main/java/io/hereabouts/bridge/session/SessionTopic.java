@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
@@ -10,7 +9,6 @@ import io.hereabouts.schemas.kafka.TopicReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -27,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * The edge's reader and writer of the Kafka topic {@code sessions}. Writes never time out, and wait for the producer's
  * buffer on a thread of their own, so that none overtakes another. Thread-safe.
  */
-public final class SessionTopic {
+public final class SessionTopic implements SessionStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionTopic.class);
 
@@ -49,18 +47,13 @@ public final class SessionTopic {
         reader.readToEnd(registry::apply);
     }
 
-    /** What it has read; for the edge's thread once the topic is followed. */
+    @Override
     public Peers peers() {
         return peers;
     }
 
-    /** Where the last run of this edge has left its deliveries. */
-    public Optional<LogPosition> checkpoint() {
-        return peers.checkpoint(peers.self().value()).map(last -> LogPosition.read(peers.self(), last));
-    }
-
-    /** Passes each further record on, on the edge's thread. */
-    void follow(Consumer<ConsumerRecord<byte[], byte[]>> each) {
+    @Override
+    public void follow(Consumer<ConsumerRecord<byte[], byte[]>> each) {
         runtime.follow(new TopicFollower(reader, () -> {
             List<ConsumerRecord<byte[], byte[]>> records = reader.poll();
             if (!records.isEmpty()) {
@@ -71,7 +64,8 @@ public final class SessionTopic {
         }));
     }
 
-    SessionLog openWriter() {
+    @Override
+    public SessionLog openWriter() {
         Map<String, Object> settings = runtime.config().kafka().producer(runtime.clientId("commits"));
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, Integer.MAX_VALUE);

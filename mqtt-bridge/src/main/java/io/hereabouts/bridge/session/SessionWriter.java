@@ -136,7 +136,12 @@ final class SessionWriter {
     }
 
     void delete(SessionKey key) {
-        entries.add(new SessionLog.Entry(key, null));
+        put(key, null);
+    }
+
+    /** Adds a record to the next commit. */
+    void put(SessionKey key, byte @Nullable [] value) {
+        entries.add(new SessionLog.Entry(key, value));
         schedule();
     }
 

@@ -13,11 +13,13 @@ import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.Wills;
+import io.hereabouts.schemas.kafka.SessionKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +58,7 @@ public final class Sessions {
      */
     public Sessions(
             EdgeRuntime runtime,
-            SessionTopic topic,
+            SessionStore topic,
             Features features,
             Broker broker,
             BooleanSupplier kafkaDown,
@@ -118,6 +120,16 @@ public final class Sessions {
     /** For the edge's thread. */
     public SubscriptionService.Storage storage() {
         return sessions;
+    }
+
+    /** For the edge's thread. */
+    public SessionTransfer transfer() {
+        return sessions.transfer;
+    }
+
+    /** Adds a record of no session to the next commit; null deletes the key. For the edge's thread. */
+    public void store(SessionKey key, byte @Nullable [] value) {
+        sessions.writer.put(key, value);
     }
 
     /** Interests may have become active. For the edge's thread. */

@@ -79,6 +79,16 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
                 restarted ? runtime.now() + RECONNECT_MILLIS : 0);
     }
 
+    /** For a field edge, whose groups have no members elsewhere: what none of them can take is dropped. */
+    public static SharedSubscriptions local(
+            EdgeRuntime runtime, Peers peers, FanOut fanOut, Subscriptions subscriptions, DeliveryLog logs) {
+        RerouteWriter.Sink nowhere =
+                (qos, key, publication, header) -> CompletableFuture.failedFuture(new UnsupportedOperationException());
+        Rerouter rerouter = new Rerouter(new RerouteWriter(nowhere, runtime.loop()), runtime.metrics());
+        GroupFailovers none = new GroupFailovers(peers, subscriptions, logs, rerouter, runtime.clock());
+        return new SharedSubscriptions(subscriptions, fanOut, runtime.metrics(), rerouter, none, Long.MAX_VALUE);
+    }
+
     /**
      * Reroutes a publication for groups that have no member here. If it was not rerouted before, also for groups of
      * which no member is connected here.
@@ -125,7 +135,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
     @Override
     public CompletableFuture<Void> reassign(Recipient left, Message message, Consumer<Recipient> here, long now) {
         Group group = Objects.requireNonNull(left.group());
-        if (!hasMember(group.handle(), message, message.geofence() == null)) {
+        if (!hasMember(group.handle(), message, message.geofence() == null && now >= reconnectedAt)) {
             return rerouter.reroute(group.interestOf(subscriptions.edge()), message, Rerouter.NO_OFFSET, now);
         }
         metrics.rerouted("member");

@@ -49,7 +49,8 @@ public final class SubscriptionCodec {
                 .toList();
     }
 
-    private static Optional<Subscription> decode(String client, StoredSubscription stored) {
+    /** Empty if it cannot be read. */
+    public static Optional<Subscription> decode(String client, StoredSubscription stored) {
         try {
             SubscribedFilter filter = SubscribedFilter.parse(stored.getTopicFilter());
             Constraint constraint = stored.getNeighborhoodId().isEmpty()

@@ -7,7 +7,9 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicTree;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -39,6 +41,7 @@ public final class SubscriptionTable {
     private final Map<String, Set<Subscription>> around = new HashMap<>();
 
     private final Map<EntityId, Set<Subscription>> ofEntity = new HashMap<>();
+    private final Set<String> fieldEdges = new HashSet<>();
     private final Map<EntityId, Area> entityAreas = new HashMap<>();
 
     /** By client, the memory of its geofences and content filters. */
@@ -63,6 +66,9 @@ public final class SubscriptionTable {
         Subscription.Key key = subscription.key();
         Subscription previous = byClient.computeIfAbsent(subscription.client(), c -> new LinkedHashMap<>())
                 .put(key, subscription);
+        if (UplinkProtocol.isFieldEdge(subscription.client())) {
+            fieldEdges.add(subscription.client());
+        }
         if (previous == null) {
             size++;
         } else {
@@ -102,6 +108,7 @@ public final class SubscriptionTable {
         Subscription removed = ofClient == null ? null : ofClient.remove(key);
         if (ofClient != null && ofClient.isEmpty()) {
             byClient.remove(key.client());
+            fieldEdges.remove(key.client());
         }
         if (removed != null) {
             size--;
@@ -155,6 +162,11 @@ public final class SubscriptionTable {
             ofHandle.byFilter.forEachMatching(topic, same -> count[0] += same.unfenced());
         }
         return count[0];
+    }
+
+    /** The clients that have subscriptions and are field edges; a view. */
+    public Set<String> fieldEdges() {
+        return Collections.unmodifiableSet(fieldEdges);
     }
 
     /** Where the clients are. After a change there, {@link #moved} has to be called. */

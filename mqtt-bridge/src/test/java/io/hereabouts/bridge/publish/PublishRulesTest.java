@@ -10,6 +10,7 @@ import io.hereabouts.bridge.publish.PublishRules.Reason;
 import io.hereabouts.bridge.publish.PublishRules.Refuse;
 import io.hereabouts.model.entity.EntityId;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,8 @@ class PublishRulesTest {
     private record Case(Facts facts, boolean permitted, boolean kafkaDown) {}
 
     private static PublishRules rules(boolean kafkaDown) {
-        return new PublishRules("entity", 100, id -> !id.value().equals("unknown"), facts -> false, () -> kafkaDown);
+        return new PublishRules(
+                "entity", 100, id -> !id.value().equals("unknown"), facts -> false, () -> kafkaDown, Optional::empty);
     }
 
     private static PublishRules.Decision decide(Case c) {

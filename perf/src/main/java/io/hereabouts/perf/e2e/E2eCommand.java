@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             PublishBenchmark.class,
             SubscribeBenchmark.class,
             GeofencesBenchmark.class,
+            BacklogBenchmark.class,
             FloodBenchmark.class,
             BerlinBenchmark.class,
             AlternativesBenchmark.class

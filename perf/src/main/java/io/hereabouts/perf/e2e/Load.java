@@ -271,6 +271,21 @@ final class Load implements AutoCloseable {
         }
     }
 
+    /** So many messages, as fast as they are acknowledged. */
+    Round burst(int count) throws MeasurementException, InterruptedException {
+        Round round = begin();
+        try {
+            for (int n = 0; n < count; n++) {
+                Template template = next();
+                await(round, template.publisher()::mayPublish);
+                publish(round, template, n, System.nanoTime());
+            }
+            return end(round);
+        } catch (IOException e) {
+            throw new MeasurementException("cannot publish", e);
+        }
+    }
+
     private Round begin() {
         Round round = new Round(rounds++, plan.subscribers().size(), templates.size());
         current = round;

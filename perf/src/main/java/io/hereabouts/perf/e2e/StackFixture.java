@@ -142,6 +142,22 @@ final class StackFixture implements AutoCloseable {
                 LOOPBACK, keep(Processes.edge(id, own, isExternal)).port("mqtt"));
     }
 
+    /** Starts a field edge whose uplink is at this port of the loopback address. */
+    ChildProcess fieldEdge(int uplinkPort) throws MeasurementException, InterruptedException {
+        progress.line("starting a field edge");
+        return keep(Processes.fieldEdge(Map.of(
+                "edge.mode",
+                "field",
+                "data",
+                directory.path().resolve("field").toString(),
+                "mqtt.port",
+                "0",
+                "http.port",
+                "0",
+                "field.uplink",
+                "mqtt://" + LOOPBACK + ":" + uplinkPort)));
+    }
+
     /** Starts a broker without the bridge, which keeps sessions in memory. */
     MqttAddress plainBroker() throws MeasurementException, InterruptedException {
         progress.line("starting a plain broker");

@@ -72,7 +72,9 @@ enum Component {
                 System.err.println(arguments.get(0) + ": " + reason);
                 Runtime.getRuntime().halt(1);
             });
-            return new Running(part, Map.of("http", part.httpPort()));
+            return new Running(
+                    part,
+                    Map.of("http", part.httpPort(), "mqtt", part.mqttPort().orElse(0)));
         }
     };
 

@@ -45,6 +45,15 @@ public final class Processes {
         return startIsolated(measured(Component.PLAIN).arguments(port));
     }
 
+    /** A field edge to be measured, with the heap that a small gateway can spare. */
+    public static ChildProcess fieldEdge(Map<String, String> settings)
+            throws MeasurementException, InterruptedException {
+        return startIsolated(measured(Component.PART)
+                .options(List.of("-Xmx192m"))
+                .arguments(Kind.EDGE.name())
+                .settings(settings));
+    }
+
     /** The embedded stack. */
     public static ChildProcess stack(Map<String, String> settings) throws MeasurementException, InterruptedException {
         return startIsolated(measured(Component.STACK).settings(settings));

@@ -17,6 +17,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.replay.PublicationSink;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.MqttFailures;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Duration;
 import java.util.Map;

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
  * A key in the Kafka topic {@code sessions}: UTF-8 text whose parts are separated by U+0000, which no client id has.
  * Only the edge that made a claim writes values under it, so compaction cannot let a zombie overwrite its successor.
  *
- * @param client empty for a checkpoint
+ * @param client empty for a checkpoint, and for the watermark of an upload
  * @param claim id of the claim, unique among all edges; for a checkpoint, the edge's id
  * @param part one of the constants, or a prefix among them and a name
  */
@@ -18,10 +18,16 @@ public record SessionKey(String client, String claim, String part) {
     public static final String SUBSCRIPTION_PREFIX = "subscription:";
     public static final String WILL_PREFIX = "will:";
     public static final String PAGE_PREFIX = "page:";
+    private static final String UPLOAD_PREFIX = "upload:";
 
     /** The key of an edge's checkpoint. */
     public static SessionKey checkpoint(String edge) {
         return new SessionKey("", edge, "checkpoint");
+    }
+
+    /** The key of the watermark of what a user has uploaded of an epoch of a field edge. */
+    public static SessionKey upload(String user, long epoch) {
+        return new SessionKey("", Long.toHexString(epoch), UPLOAD_PREFIX + user);
     }
 
     /** @throws UndecodableException if the key has not three parts */
@@ -34,7 +40,11 @@ public record SessionKey(String client, String claim, String part) {
     }
 
     public boolean isCheckpoint() {
-        return client.isEmpty();
+        return client.isEmpty() && !isUpload();
+    }
+
+    boolean isUpload() {
+        return client.isEmpty() && part.startsWith(UPLOAD_PREFIX);
     }
 
     public byte[] bytes() {

@@ -2,6 +2,7 @@ package io.hereabouts.schemas.kafka;
 
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.UploadWatermark;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +34,13 @@ public final class SessionRegistry {
      */
     public record Checkpoint(EdgeCheckpoint value, long appendedAt) {}
 
+    private record Upload(long sequence, long appendedAt) {}
+
     private static final Logger LOG = LoggerFactory.getLogger(SessionRegistry.class);
 
     private final Map<String, List<StoredClaim>> byClient = new HashMap<>();
     private final Map<String, Checkpoint> checkpoints = new HashMap<>();
+    private final Map<SessionKey, Upload> uploads = new ConcurrentHashMap<>();
 
     /**
      * Reads the topic once, and keeps all checkpoints and the sessions of some clients.
@@ -50,10 +55,14 @@ public final class SessionRegistry {
         return registry;
     }
 
-    /** Applies the next record, and returns its key; empty if it cannot be read, which is logged. */
+    /** Applies the next record, and returns its key; empty for an upload, and if it cannot be read, which is logged. */
     public Optional<SessionKey> apply(ConsumerRecord<byte[], byte[]> record) {
         try {
             SessionKey key = SessionKey.parse(record.key());
+            if (key.isUpload()) {
+                applyUpload(key, record);
+                return Optional.empty();
+            }
             if (!key.isCheckpoint()) {
                 apply(key, record.value());
             } else if (record.value() == null) {
@@ -82,6 +91,30 @@ public final class SessionRegistry {
         } else {
             byClient.put(key.client(), List.copyOf(claims));
         }
+    }
+
+    private void applyUpload(SessionKey key, ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
+        if (record.value() == null) {
+            uploads.remove(key);
+        } else {
+            long sequence =
+                    Framing.decode(record.value(), UploadWatermark.class).getSequence();
+            uploads.put(key, new Upload(Math.max(sequence, uploaded(key)), record.timestamp()));
+        }
+    }
+
+    /** The watermark under a {@linkplain SessionKey#upload key}; 0 if there is none. For any thread. */
+    public long uploaded(SessionKey key) {
+        Upload upload = uploads.get(key);
+        return upload == null ? 0 : upload.sequence;
+    }
+
+    /** The keys of the watermarks that were last written before a time, milliseconds since 1970. For any thread. */
+    public List<SessionKey> uploadsBefore(long time) {
+        return uploads.entrySet().stream()
+                .filter(each -> each.getValue().appendedAt < time)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** The client ids that have records; a view. */

@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.ops;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -15,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * The HTTP endpoint of a process: {@code /metrics} in Prometheus' text format, {@code /health/live} and
@@ -93,6 +95,11 @@ public final class OpsEndpoint implements AutoCloseable {
      */
     public void lookUp(String path, Lookup lookup) {
         handler.lookUp(path, lookup);
+    }
+
+    /** Makes a path such as {@code /field} answer with a document from now on; the supplier has to be thread-safe. */
+    public void serve(String path, Supplier<JsonNode> document) {
+        handler.serve(path, document);
     }
 
     /** The port it listens on. */

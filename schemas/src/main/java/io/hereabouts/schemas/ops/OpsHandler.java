@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.ops;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +34,7 @@ final class OpsHandler implements HttpHandler {
     private final PrometheusMeterRegistry registry;
     private final ProcessHealth health;
     private final Map<String, Lookup> lookups = new ConcurrentSkipListMap<>();
+    private final Map<String, Supplier<JsonNode>> documents = new ConcurrentSkipListMap<>();
 
     private record Response(int status, String type, String body) {}
 
@@ -42,6 +45,10 @@ final class OpsHandler implements HttpHandler {
 
     void lookUp(String path, Lookup lookup) {
         lookups.put(path, lookup);
+    }
+
+    void serve(String path, Supplier<JsonNode> document) {
+        documents.put(path, document);
     }
 
     @Override
@@ -68,6 +75,10 @@ final class OpsHandler implements HttpHandler {
             if (lookup != null) {
                 return found(path, lookup, asked.getRawQuery());
             }
+            Supplier<JsonNode> document = documents.get(path);
+            if (document != null) {
+                return new Response(200, JSON, document.get() + "\n");
+            }
             return switch (path) {
                 case "/metrics" -> new Response(200, PROMETHEUS, registry.scrape());
                 case "/health/live" -> json("live", health.live());
@@ -77,6 +88,9 @@ final class OpsHandler implements HttpHandler {
                             404,
                             TEXT,
                             "there are /metrics, /health/live, /health/ready"
+                                    + documents.keySet().stream()
+                                            .map(known -> ", " + known)
+                                            .collect(Collectors.joining())
                                     + lookups.keySet().stream()
                                             .map(known -> ", " + known + "?id=…")
                                             .collect(Collectors.joining())

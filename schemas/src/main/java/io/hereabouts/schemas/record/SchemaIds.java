@@ -6,18 +6,22 @@ import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.avro.Entity;
+import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.FilterInterest;
 import io.hereabouts.schemas.avro.InterestRequest;
+import io.hereabouts.schemas.avro.Members;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.PartitionExpansionState;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.QueuePage;
+import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.avro.UploadWatermark;
 import io.hereabouts.schemas.avro.Will;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,6 +58,10 @@ public final class SchemaIds {
     public static final int SESSION_CURSOR = 17;
     public static final int QUEUE_PAGE = 18;
     public static final int EDGE_CHECKPOINT = 19;
+    public static final int RELAYED_PUBLICATION = 20;
+    public static final int FIELD_REPORT = 21;
+    public static final int MEMBERS = 22;
+    public static final int UPLOAD_WATERMARK = 23;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -74,7 +82,11 @@ public final class SchemaIds {
             Map.entry(SESSION_CLAIM, SessionClaim.getClassSchema()),
             Map.entry(SESSION_CURSOR, SessionCursor.getClassSchema()),
             Map.entry(QUEUE_PAGE, QueuePage.getClassSchema()),
-            Map.entry(EDGE_CHECKPOINT, EdgeCheckpoint.getClassSchema()));
+            Map.entry(EDGE_CHECKPOINT, EdgeCheckpoint.getClassSchema()),
+            Map.entry(RELAYED_PUBLICATION, RelayedPublication.getClassSchema()),
+            Map.entry(FIELD_REPORT, FieldReport.getClassSchema()),
+            Map.entry(MEMBERS, Members.getClassSchema()),
+            Map.entry(UPLOAD_WATERMARK, UploadWatermark.getClassSchema()));
 
     /** By old id, the schemas that earlier releases wrote and this one does not. */
     private static final Map<Integer, Schema> RETIRED = read(Map.of());

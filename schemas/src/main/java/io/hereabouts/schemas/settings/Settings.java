@@ -119,25 +119,30 @@ public final class Settings {
         }
     }
 
-    /**
-     * The password of the database; empty if there is none.
-     *
-     * @throws InvalidSettingsException if its file cannot be read, or there are two
-     */
+    /** The password of the database; see {@link #password(String, Optional, Optional)}. */
     public static String password(StackSettings.Postgis settings) throws InvalidSettingsException {
-        Optional<Path> file = settings.passwordFile();
+        return password("world.postgis.password", settings.password(), settings.passwordFile());
+    }
+
+    /**
+     * The value of a setting, or the content of the file that the setting with the ending {@code -file} names; empty if
+     * there is neither.
+     *
+     * @throws InvalidSettingsException if the file cannot be read, or there are both
+     */
+    public static String password(String key, Optional<String> value, Optional<Path> file)
+            throws InvalidSettingsException {
         if (file.isEmpty()) {
-            return settings.password().orElse("");
+            return value.orElse("");
         }
-        if (settings.password().isPresent()) {
-            throw new InvalidSettingsException(List.of(
-                    "world.postgis.password is set, and so is" + " world.postgis.password-file: expected one of them"));
+        if (value.isPresent()) {
+            throw new InvalidSettingsException(
+                    List.of(key + " is set, and so is " + key + "-file: expected one of them"));
         }
         try {
             return Files.readString(file.get()).strip();
         } catch (IOException e) {
-            throw new InvalidSettingsException(
-                    List.of("world.postgis.password-file is '" + file.get() + "', which cannot be read"));
+            throw new InvalidSettingsException(List.of(key + "-file is '" + file.get() + "', which cannot be read"));
         }
     }
 

@@ -31,6 +31,10 @@ public interface StackSettings {
 
     Bridge bridge();
 
+    Field field();
+
+    Overlay overlay();
+
     Neighborhood neighborhood();
 
     Resolver resolver();
@@ -198,6 +202,9 @@ public interface StackSettings {
 
     /** The bridge between MQTT and Kafka. */
     interface Edge {
+        @WithDefault("ordinary")
+        Mode mode();
+
         /** Absent: made once and kept in the data directory. */
         Optional<String> id();
 
@@ -247,6 +254,68 @@ public interface StackSettings {
         /** Refuse a PUBLISH whose entity the world model does not know, with 0x83. */
         @WithDefault("false")
         boolean strictEntities();
+    }
+
+    /** How an edge reaches Kafka. */
+    enum Mode {
+        /** As its client. */
+        ORDINARY,
+        /** Through its uplink, when it can. */
+        FIELD
+    }
+
+    /** A field edge. */
+    interface Field {
+        /** URLs of ordinary edges, {@code mqtt://host:port} or {@code mqtts://host:port}; tried in turn. */
+        Optional<List<String>> uplink();
+
+        Optional<String> username();
+
+        Optional<String> password();
+
+        /** A file with the password. */
+        Optional<Path> passwordFile();
+
+        /** The certificates that are trusted at the uplink, PEM; absent: the authorities that Java trusts. */
+        Optional<Path> cafile();
+
+        /** A client certificate, PEM. */
+        Optional<Path> cert();
+
+        /** Its key, PKCS #8 in PEM. */
+        Optional<Path> key();
+
+        /** The size of the journal, in bytes. */
+        @WithDefault("1073741824")
+        long journalBytes();
+
+        /** Files with descriptors whose members are fetched in advance. */
+        Optional<List<Path>> neighborhoods();
+    }
+
+    /** The links between the field edges of a group. */
+    interface Overlay {
+        /** For UDP and TCP; absent: the edge is in no group. */
+        Optional<Integer> port();
+
+        /** {@code host:port} of edges that multicast does not reach. */
+        Optional<List<String>> peers();
+
+        @WithDefault("replicate")
+        OverlayProtocol protocol();
+
+        /** The edge's file from {@code hereabouts overlay certificates}. */
+        Optional<Path> keystore();
+
+        /** Without certificates, and on the loopback address only. */
+        @WithDefault("false")
+        boolean insecure();
+    }
+
+    /** What the edges of a group exchange. */
+    enum OverlayProtocol {
+        REPLICATE,
+        MFT
     }
 
     /** Messages without entity that are bridged between edges. */

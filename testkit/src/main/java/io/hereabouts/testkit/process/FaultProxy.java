@@ -33,6 +33,7 @@ public final class FaultProxy implements AutoCloseable {
     private int target;
     private volatile boolean cut;
     private boolean blackholed;
+    private long passingBytes = Long.MAX_VALUE;
     private Duration delay = Duration.ZERO;
 
     private FaultProxy(String host, int target) throws IOException {
@@ -91,8 +92,23 @@ public final class FaultProxy implements AutoCloseable {
     public synchronized void restore() {
         cut = false;
         blackholed = false;
+        passingBytes = Long.MAX_VALUE;
         delay = Duration.ZERO;
         notifyAll();
+    }
+
+    /** As {@link #restore}, until so many bytes have passed; then as {@link #blackhole}. */
+    public synchronized void restoreFor(long bytes) {
+        restore();
+        passingBytes = bytes;
+    }
+
+    /** How many of these bytes may pass now. */
+    private synchronized int take(int bytes) {
+        int passing = (int) Math.min(bytes, passingBytes);
+        passingBytes -= passing;
+        blackholed |= passingBytes == 0;
+        return passing;
     }
 
     private synchronized void awaitTraffic() throws IOException {
@@ -168,9 +184,12 @@ public final class FaultProxy implements AutoCloseable {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-                barrier.await();
-                out.write(buffer, 0, n);
-                out.flush();
+                for (int written = 0; written < n; ) {
+                    barrier.await();
+                    int passing = take(n - written);
+                    out.write(buffer, written, passing);
+                    written += passing;
+                }
             }
             awaitTraffic();
         } catch (IOException e) {

@@ -1,6 +1,7 @@
-package io.hereabouts.replay.mqtt;
+package io.hereabouts.schemas.mqtt;
 
 import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
+import com.hivemq.client.mqtt.exceptions.ConnectionFailedException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
@@ -29,7 +30,7 @@ public final class MqttFailures {
     private MqttFailures() {}
 
     /** Whether connecting again may help; yes where no reason was given. */
-    static boolean isTransient(Throwable failure) {
+    public static boolean isTransient(Throwable failure) {
         return !(cause(failure) instanceof Mqtt5DisconnectException disconnect)
                 || TRANSIENT.contains(disconnect.getMqttMessage().getReasonCode());
     }
@@ -70,7 +71,7 @@ public final class MqttFailures {
     }
 
     /** A reason code with its name. */
-    static String code(Mqtt5ReasonCode code) {
+    public static String code(Mqtt5ReasonCode code) {
         return String.format("0x%02X %s", code.getCode(), code);
     }
 
@@ -80,7 +81,9 @@ public final class MqttFailures {
 
     private static Throwable cause(Throwable failure) {
         Throwable cause = failure;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+        while ((cause instanceof CompletionException
+                        || cause instanceof ExecutionException
+                        || cause instanceof ConnectionFailedException)
                 && cause.getCause() != null) {
             cause = cause.getCause();
         }

@@ -1,8 +1,10 @@
-package io.hereabouts.cli.common;
+package io.hereabouts.schemas.settings;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -17,43 +19,54 @@ import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Loads PEM files as key and trust managers. No state. */
-final class PemFiles {
-
+/**
+ * Loads PEM files for TLS clients. Each method is given the option or setting that names a file, and throws an
+ * {@link IllegalArgumentException} that begins with it. No state.
+ */
+public final class PemFiles {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
 
     /** Of key stores that exist in memory only. */
     private static final char[] NO_PASSWORD = {};
 
+    private interface Loader<T> {
+        T load() throws IOException, GeneralSecurityException;
+    }
+
     private PemFiles() {}
 
-    /** Trust in what these certificates vouch for, and in nothing else. */
-    static TrustManagerFactory trust(Path authorities) throws InputException {
-        try {
+    /** The certificates in the file. */
+    public static KeyStore authorities(String name, Path file) {
+        return load(name + " " + file, () -> {
             KeyStore store = emptyStore();
-            for (Certificate authority : certificates(authorities)) {
+            for (Certificate authority : certificates(file)) {
                 store.setCertificateEntry("authority-" + store.size(), authority);
             }
+            return store;
+        });
+    }
+
+    /** Trust in what these certificates vouch for, and in nothing else. */
+    public static TrustManagerFactory trust(String name, Path file) {
+        KeyStore authorities = authorities(name, file);
+        return load(name + " " + file, () -> {
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
+            trust.init(authorities);
             return trust;
-        } catch (IOException e) {
-            throw InputException.unreadable("--cafile " + authorities, e);
-        } catch (GeneralSecurityException e) {
-            throw new InputException("--cafile " + authorities + ": " + e.getMessage());
-        }
+        });
     }
 
     /** @param chain the client's certificate first */
-    static KeyManagerFactory identity(Path chain, Path key) throws InputException {
-        try {
+    public static KeyManagerFactory identity(String chainName, Path chain, String keyName, Path key) {
+        String both = chainName + " " + chain + " " + keyName + " " + key;
+        Matcher pem = KEY.matcher(load(both, () -> Files.readString(key)));
+        if (!pem.find()) {
+            throw new IllegalArgumentException(keyName + " " + key
+                    + ": has no 'BEGIN PRIVATE KEY'; make one that has with" + " 'openssl pkcs8 -topk8 -nocrypt'");
+        }
+        return load(both, () -> {
             Certificate[] certificates = certificates(chain);
-            Matcher pem = KEY.matcher(Files.readString(key));
-            if (!pem.find()) {
-                throw new InputException("--key " + key + ": has no 'BEGIN PRIVATE KEY'; make one that has with"
-                        + " 'openssl pkcs8 -topk8 -nocrypt'");
-            }
             PrivateKey secret = KeyFactory.getInstance(
                             certificates[0].getPublicKey().getAlgorithm())
                     .generatePrivate(
@@ -63,10 +76,19 @@ final class PemFiles {
             KeyManagerFactory identity = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             identity.init(store, NO_PASSWORD);
             return identity;
+        });
+    }
+
+    private static <T> T load(String what, Loader<T> loader) {
+        try {
+            return loader.load();
         } catch (IOException e) {
-            throw InputException.unreadable("--cert " + chain + " --key " + key, e);
+            String why = e instanceof NoSuchFileException
+                    ? "no such file"
+                    : e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+            throw new IllegalArgumentException(what + ": cannot be read: " + why, e);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new InputException("--cert " + chain + " --key " + key + ": " + e.getMessage());
+            throw new IllegalArgumentException(what + ": " + e.getMessage(), e);
         }
     }
 

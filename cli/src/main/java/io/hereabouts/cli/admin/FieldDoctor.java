@@ -1,0 +1,103 @@
+package io.hereabouts.cli.admin;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.cli.common.Plural;
+import io.hereabouts.field.FieldStatus;
+import io.hereabouts.schemas.settings.StackSettings;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Checks a field edge by what it says of itself. To be out of reach is its normal life, and only a warning. No state.
+ */
+final class FieldDoctor {
+    private FieldDoctor() {}
+
+    /** The status of the field edge at the settings' endpoint for metrics and health; empty if none answers there. */
+    static Optional<FieldStatus> fetch(StackSettings settings) throws InterruptedException {
+        try {
+            HttpResponse<String> answer = EdgeClientQuery.get(url(settings));
+            return answer.statusCode() == HttpURLConnection.HTTP_OK
+                    ? Optional.of(new ObjectMapper().readValue(answer.body(), FieldStatus.class))
+                    : Optional.empty();
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    static Check missing(StackSettings settings) {
+        return new Check(
+                "field edge",
+                Check.State.FAILED,
+                "none answers at " + url(settings) + "; is it running, and is http.port right?",
+                0);
+    }
+
+    private static URI url(StackSettings settings) {
+        return URI.create("http://" + settings.http().host().replace("0.0.0.0", "127.0.0.1") + ":"
+                + settings.http().port() + FieldStatus.PATH);
+    }
+
+    static List<Check> examine(FieldStatus status) {
+        FieldStatus.UplinkStatus uplink = status.uplink();
+        FieldStatus.JournalStatus journal = status.journal();
+        FieldStatus.OverlayStatus overlay = status.overlay();
+        boolean inContact = uplink.connected() || !overlay.gateways().isEmpty();
+        List<Check> checks = new ArrayList<>();
+        checks.add(check("field edge", true, status.edge()));
+        checks.add(
+                uplink.configured()
+                        ? check(
+                                "uplink",
+                                uplink.connected(),
+                                (uplink.connected() ? uplink.address() : "out of reach (" + uplink.problem() + ")")
+                                        + "; last contact " + ago(uplink.contactAgeSeconds()))
+                        : Check.skipped("uplink", "field.uplink is not set"));
+        uplink.refusedSubscriptions()
+                .forEach(refused -> checks.add(check("subscription", false, "the uplink refuses " + refused)));
+        String backlog = Plural.of(journal.backlog(), "publication waits", "publications wait") + " for Kafka, "
+                + journal.backlogBytes() * 100 / journal.maxBytes() + " % of the journal";
+        checks.add(
+                journal.full().isEmpty()
+                        ? check("backlog", true, backlog)
+                        : new Check("backlog", Check.State.FAILED, backlog + "; " + journal.full(), 0));
+        if (!journal.deadLetters().isEmpty()) {
+            checks.add(check(
+                    "dead letters", false, "the uplink has refused the publications in " + journal.deadLetters()));
+        }
+        int neighborhoods = status.members().neighborhoods();
+        checks.add(check(
+                "members",
+                inContact || neighborhoods == 0,
+                "of " + Plural.of(neighborhoods, "neighborhood", "neighborhoods")
+                        + (neighborhoods == 0
+                                ? ""
+                                : ", confirmed " + ago(status.members().ageSeconds()))));
+        checks.add(
+                overlay.protocol().isEmpty()
+                        ? Check.skipped("peers", "overlay.port is not set")
+                        : check(
+                                "peers",
+                                !overlay.peers().isEmpty(),
+                                overlay.protocol() + ": hears " + list(overlay.peers()) + "; linked to "
+                                        + list(overlay.links()) + "; other gateways: " + list(overlay.gateways())));
+        return checks;
+    }
+
+    private static Check check(String name, boolean isOk, String detail) {
+        return new Check(name, isOk ? Check.State.OK : Check.State.WARNING, detail, 0);
+    }
+
+    private static String ago(long seconds) {
+        return seconds < 0 ? "never" : seconds + " s ago";
+    }
+
+    private static String list(List<String> edges) {
+        return edges.isEmpty() ? "none" : String.join(", ", edges);
+    }
+}

@@ -1,0 +1,70 @@
+package io.hereabouts.field;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.overlay.Entry;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the publications that the uplink refuses for good, a line of JSON each. Owned by the journal's thread. */
+final class DeadLetterFile {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterFile.class);
+    private static final long LOG_PAUSE_MILLIS = 60_000;
+
+    final Path file;
+    private long logAt = Long.MIN_VALUE;
+
+    DeadLetterFile(Path directory) {
+        this.file = directory.resolve("dead-letters.ndjson");
+    }
+
+    /** Returns whether the publication is on the disk. */
+    boolean append(Entry entry, String reason) {
+        if (JournalThread.ticks() >= logAt) {
+            logAt = JournalThread.ticks() + LOG_PAUSE_MILLIS;
+            LOG.warn("The uplink refuses publications, which are kept in {}: {}", file, reason);
+        }
+        try {
+            Files.writeString(
+                    file,
+                    line(entry, reason) + "\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND,
+                    StandardOpenOption.DSYNC);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static ObjectNode line(Entry entry, String reason) {
+        ObjectNode line =
+                JsonNodeFactory.instance.objectNode().put("reason", reason).put("topic", entry.name());
+        try {
+            RelayedPublication relayed = Framing.decode(entry.body(), RelayedPublication.class);
+            Publication publication = Framing.decode(relayed.getPublication(), Publication.class);
+            byte[] payload = new byte[publication.getPayload().remaining()];
+            publication.getPayload().duplicate().get(payload);
+            line.put("entity", !relayed.getKey().isEmpty() && Keys.isEntity(relayed.getKey()) ? relayed.getKey() : null)
+                    .put("publisher", publication.getPublisher())
+                    .put("publicationId", publication.getPublicationId())
+                    .put(
+                            "eventTime",
+                            Instant.ofEpochMilli(publication.getEventTime()).toString())
+                    .put("payload", payload);
+        } catch (UndecodableException e) {
+            line.put("undecodable", e.getMessage());
+        }
+        return line.put("record", entry.body());
+    }
+}

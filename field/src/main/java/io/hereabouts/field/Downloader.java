@@ -1,0 +1,266 @@
+package io.hereabouts.field;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.subscription.PendingFilter;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.overlay.Codec;
+import io.hereabouts.overlay.Filter;
+import io.hereabouts.schemas.avro.FieldReport;
+import io.hereabouts.schemas.avro.Members;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.avro.specific.SpecificRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the uplink's session subscribed to the {@link Demands} over one connection, and journals what comes before it
+ * is acknowledged. Owned by the journal's thread.
+ */
+final class Downloader {
+    private static final Logger LOG = LoggerFactory.getLogger(Downloader.class);
+    private static final String SUBSCRIBED = "uplink/subscribed";
+    private static final long REPORT_MILLIS = 5_000;
+    private static final long RETRY_MILLIS = 30_000;
+
+    /** What all connections use. */
+    record Shared(
+            EdgeRuntime runtime,
+            JournalThread thread,
+            JournalStore store,
+            FieldJournal journal,
+            StoredMembers members,
+            Demands demands) {}
+
+    private final Shared edge;
+    private final UplinkConnection connection;
+    private final FieldMetrics metrics;
+    private final UserPropertyNames names;
+
+    /** All that the session may have; it is stored before it is subscribed to. */
+    private final Set<Demand> inSession = new LinkedHashSet<>();
+
+    /** What was asked for on this connection, with its answer once there is one. */
+    private final Map<Demand, PendingFilter.@Nullable Verdict> asked = new HashMap<>();
+
+    private final Deque<Mqtt5Publish> unstored = new ArrayDeque<>();
+    private long changes = -1;
+    private long reportAt = JournalThread.ticks();
+    private long retryAt = JournalThread.ticks() + RETRY_MILLIS;
+    private Set<Demand> refusedBefore = Set.of();
+
+    Downloader(Shared edge, UplinkConnection connection, FieldMetrics metrics) {
+        this.edge = edge;
+        this.connection = connection;
+        this.metrics = metrics;
+        this.names = edge.runtime.config().names();
+        edge.store
+                .value(SUBSCRIBED, Filter[].class)
+                .ifPresent(filters -> Stream.of(filters).map(Demand::of).forEach(inSession::add));
+    }
+
+    /** Whether an earlier connection has left subscriptions in the session. */
+    boolean hadSubscriptions() {
+        return !inSession.isEmpty();
+    }
+
+    void advance() {
+        long now = JournalThread.ticks();
+        if (now >= retryAt) {
+            retryAt = now + RETRY_MILLIS;
+            refusedBefore = refused().keySet();
+            asked.keySet().removeAll(refusedBefore);
+            changes = refusedBefore.isEmpty() ? changes : -1;
+        }
+        if (changes != edge.demands.changes()) {
+            changes = edge.demands.changes();
+            reconcile(edge.demands.all());
+        }
+        edge.demands.answer(asked::get);
+        if (now >= reportAt) {
+            reportAt = now + REPORT_MILLIS;
+            report();
+        }
+        while (!unstored.isEmpty() && store(unstored.element())) {
+            edge.thread.afterSync(unstored.remove()::acknowledge);
+        }
+    }
+
+    private void reconcile(Set<Demand> wanted) {
+        List<Demand> unwanted =
+                inSession.stream().filter(demand -> !wanted.contains(demand)).toList();
+        if (inSession.addAll(wanted)) {
+            storeSession();
+        }
+        if (!unwanted.isEmpty()) {
+            // this edge would not hear of their changes any more
+            edge.journal.forgetRetained(topic -> unwanted.stream()
+                            .anyMatch(each -> each.topicFilter().matches(topic))
+                    && wanted.stream().noneMatch(each -> each.topicFilter().matches(topic)));
+        }
+        for (Demand demand : unwanted) {
+            inSession.remove(demand);
+            asked.remove(demand);
+            connection.unsubscribe(demand.unsubscribe(names), this::storeSession);
+        }
+        wanted.stream().filter(demand -> !asked.containsKey(demand)).forEach(this::subscribe);
+    }
+
+    private void storeSession() {
+        edge.store.put(
+                Map.of(
+                        SUBSCRIBED,
+                        Codec.encode(inSession.stream().map(Demand::toFilter).toList())),
+                /* durable= */ false);
+    }
+
+    private void subscribe(Demand demand) {
+        asked.put(demand, null);
+        try {
+            connection.subscribe(demand.subscribe(names), verdict -> answered(demand, verdict));
+        } catch (IllegalArgumentException e) {
+            answered(
+                    demand,
+                    new PendingFilter.Verdict(
+                            ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void answered(Demand demand, PendingFilter.Verdict verdict) {
+        asked.replace(demand, verdict);
+        if (verdict.code() != ReasonCode.SUCCESS && !refusedBefore.contains(demand)) {
+            LOG.warn(
+                    "The uplink refuses a subscription to {}, so nothing comes from Kafka for it: {}",
+                    demand,
+                    verdict.reason());
+        } else if (demand.neighborhood().hasMembers()) {
+            reportAt = JournalThread.ticks();
+        }
+    }
+
+    /** The demands that the uplink refuses, and why. */
+    Map<Demand, String> refused() {
+        Map<Demand, String> refused = new HashMap<>();
+        asked.forEach((demand, verdict) -> {
+            if (verdict != null && verdict.code() != ReasonCode.SUCCESS) {
+                refused.put(demand, verdict.reason());
+            }
+        });
+        return refused;
+    }
+
+    /** Its PUBACK also shows that the uplink answers. */
+    private void report() {
+        Map<String, String> digests = new HashMap<>();
+        neighborhoods()
+                .forEach(each -> digests.put(
+                        each.value(),
+                        edge.members.of(each).map(known -> known.digest).orElse("")));
+        connection.send(Framing.encode(new FieldReport(edge.store.backlog(), digests)), refusal -> {});
+    }
+
+    private Set<NeighborhoodId> neighborhoods() {
+        return asked.keySet().stream()
+                .map(Demand::neighborhood)
+                .filter(NeighborhoodId::hasMembers)
+                .collect(Collectors.toSet());
+    }
+
+    /** While the disk is full, what has to be acknowledged waits, so that the uplink keeps the rest. */
+    void received(Mqtt5Publish publish) {
+        if (publish.getQos() != MqttQos.AT_MOST_ONCE) {
+            unstored.add(publish);
+            return;
+        }
+        if (!store(publish)) {
+            edge.runtime.metrics().dropped(DropReason.REFUSED, 0);
+        }
+        publish.acknowledge();
+    }
+
+    private boolean store(Mqtt5Publish publish) {
+        if (!edge.journal.hasDiskSpace()) {
+            return false;
+        }
+        try {
+            SpecificRecord record = publish.getTopic().toString().equals(UplinkProtocol.TOPIC)
+                    ? Framing.decode(publish.getPayloadAsBytes())
+                    : plain(publish);
+            if (record instanceof Members members) {
+                edge.members.put(members, neighborhoods());
+            } else if (!(record instanceof RelayedPublication relayed)) {
+                throw new UndecodableException(
+                        "unexpected " + record.getSchema().getName());
+            } else if (!edge.journal.receive(relayed)) {
+                return false;
+            } else {
+                metrics.downloaded.increment();
+            }
+        } catch (UndecodableException e) {
+            edge.runtime.metrics().ignored("undecodable");
+            LOG.warn("Skipping a message from the uplink: {}", e.getMessage());
+        }
+        return true;
+    }
+
+    /** A message that has not passed Kafka, from a client of the uplink itself. It has no id yet. */
+    private RelayedPublication plain(Mqtt5Publish publish) {
+        String topic = publish.getTopic().toString();
+        Publication publication = new Publication(
+                topic,
+                null,
+                null,
+                UUID.randomUUID().toString().replace("-", ""),
+                "",
+                "",
+                publish.getQos().getCode(),
+                publish.isRetain(),
+                edge.runtime.now(),
+                null,
+                publish.getPayloadFormatIndicator()
+                        .map(Mqtt5PayloadFormatIndicator::getCode)
+                        .orElse(null),
+                publish.getContentType().map(Object::toString).orElse(null),
+                publish.getResponseTopic().map(Object::toString).orElse(null),
+                publish.getCorrelationData().orElse(null),
+                publish.getUserProperties().asList().stream()
+                        .map(each -> new UserProperty(
+                                each.getName().toString(), each.getValue().toString()))
+                        .toList(),
+                ByteBuffer.wrap(publish.getPayloadAsBytes()));
+        OptionalLong seconds = publish.getMessageExpiryInterval();
+        return new RelayedPublication(
+                0L,
+                0L,
+                Keys.withoutEntity(topic),
+                seconds.isPresent() ? seconds.getAsLong() * 1_000 : null,
+                List.of(),
+                false,
+                "",
+                ByteBuffer.wrap(Framing.encode(publication)));
+    }
+}

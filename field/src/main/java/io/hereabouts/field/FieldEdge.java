@@ -1,0 +1,228 @@
+package io.hereabouts.field;
+
+import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.FanOut;
+import io.hereabouts.bridge.delivery.LogPosition;
+import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.delivery.Watermarks;
+import io.hereabouts.bridge.diagnostics.ClientLookup;
+import io.hereabouts.bridge.diagnostics.ClientReports;
+import io.hereabouts.bridge.hivemq.HiveMqBroker;
+import io.hereabouts.bridge.hivemq.Interceptors;
+import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
+import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.Futures;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.bridge.shared.SharedSubscriptions;
+import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.bridge.will.WillWriter;
+import io.hereabouts.schemas.ops.HealthCheck;
+import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A running field edge: the broker, sessions and exact tests of an ordinary edge, on a journal in place of Kafka. It
+ * needs no network. A PUBACK means that the publication is synced to its disk; from there it goes to its own clients,
+ * to its group, and through an uplink to Kafka. Closing it stops everything that it has started. Thread-safe.
+ */
+public final class FieldEdge implements AutoCloseable, HealthCheck {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+
+    private final FieldConfig config;
+    private final EdgeRuntime runtime;
+    private final Downloader.Shared parts;
+    private final JournalSpace space;
+    private final Gateways gateways;
+    private final Uplink uplink;
+    private final Optional<GroupMember> group;
+    private final HiveMqBroker broker;
+    private final ClientReports clients;
+    private volatile FieldStatus lastStatus;
+
+    /** Until the sessions are restored, the journal's thread runs nothing and this one reads the journal. */
+    private FieldEdge(FieldConfig config, EdgeRuntime runtime, FieldMetrics metrics) throws InterruptedException {
+        this.config = config;
+        this.runtime = runtime;
+        var store = new JournalStore(config.directory().resolve("journal"));
+        var thread = runtime.own(new JournalThread(runtime.clientId("journal"), store));
+        this.space = new JournalSpace(store, config.directory(), config.journalBytes());
+        var journal = new FieldJournal(store, space, runtime);
+        var members = new StoredMembers(journal);
+        var demands = new Demands(thread, runtime.clock(), config.neighborhoods());
+        this.parts = new Downloader.Shared(runtime, thread, store, journal, members, demands);
+        this.gateways = new Gateways(runtime, journal, store);
+        this.uplink = new Uplink(config, parts, gateways, metrics);
+        this.broker = new HiveMqBroker(runtime);
+        var table = new SessionTable(new ClientLocations(config.edge().publish().locationMaxAge()));
+        var router = new LocalRouter(runtime, table, broker::sendStatus, members, demands, gateways::isAnyOnline);
+        var subscriptions = router.subscriptions;
+        var stored = new JournalSessions(runtime, thread, store);
+        var log = new JournalLog(runtime, thread, store, router);
+        var fanOut = new FanOut(subscriptions.table(), table, runtime.metrics(), System::nanoTime);
+        var shared = SharedSubscriptions.local(runtime, stored.peers(), fanOut, subscriptions, log);
+        var outboxes = new Outboxes(config.edge(), runtime.metrics(), runtime.clock(), log, fanOut, shared);
+        var retained = new RetainedMessages(runtime, journal, router, outboxes);
+        var position = stored.checkpoint()
+                .orElseGet(() -> new LogPosition(config.edge().edge(), store.end(), new Watermarks()));
+        var dispatcher = new DeliveryDispatcher(
+                table,
+                subscriptions,
+                outboxes,
+                log,
+                List.of(shared),
+                new DeliveryDispatcher.Start(position, store.end()));
+        var security = Security.withMembers(
+                runtime, subscriptions, (neighborhood, entity) -> members.contains(neighborhood, entity.value()));
+        var sink = new JournalSink(thread, journal, space);
+        var publishing = new Publishing(runtime, () -> false, sink, sink, entity -> true);
+        space.dispatched(position.offset());
+        space.check();
+        this.lastStatus = status(Optional.empty());
+        this.group = config.group().map(settings -> new GroupMember(settings, parts, metrics));
+        var features = new Sessions.Features(
+                table,
+                subscriptions,
+                dispatcher,
+                shared,
+                new WillWriter(runtime, publishing),
+                List.of(router.statuses));
+        var sessions = new Sessions(runtime, stored, features, broker, space::hasFailed, /* isNew= */ false);
+        var subscribing = new SubscriptionService(
+                runtime, () -> false, subscriptions, sessions.storage(), List.of(router.statuses, retained));
+        group.ifPresent(member -> {
+            var roaming = new Roaming(parts, member, sessions.transfer(), () -> dispatcher
+                    .position()
+                    .offset());
+            runtime.beforeClients(() -> thread.execute(() -> {
+                member.start();
+                runtime.loop().execute(roaming::start);
+            }));
+        });
+        runtime.afterStart(() -> thread.execute(() -> start(log, dispatcher, retained)));
+        runtime.own(() -> CompletableFuture.runAsync(uplink::stop, thread).join());
+        runtime.every(Peers.ROUND, () -> {
+            long needed = stored.lowestNeeded();
+            thread.execute(() -> space.needed(needed));
+        });
+        runtime.watch(space);
+        FieldMetrics.gauges(runtime, () -> lastStatus);
+        var subscribers = new Interceptors.ForSubscribers(subscribing, router.statuses, outboxes, Optional.empty());
+        EmbeddedBroker.launch(runtime, new Interceptors(runtime, broker, security, sessions, publishing, subscribers));
+        runtime.start();
+        this.clients = new ClientReports(runtime.loop(), table, subscriptions, outboxes);
+    }
+
+    private void start(JournalLog log, DeliveryDispatcher dispatcher, RetainedMessages retained) {
+        JournalThread thread = parts.thread();
+        boolean replicates = group.filter(member -> member.replicates).isPresent();
+        thread.inEachCommit(uplink::advance);
+        log.feed(dispatcher, retained, space);
+        thread.every(EdgeRuntime.TICK, () -> {
+            space.check();
+            gateways.tick(replicates);
+        });
+        thread.every(Peers.ROUND, () -> lastStatus = status(group));
+    }
+
+    /**
+     * Starts a field edge; it listens when this returns.
+     *
+     * @param clock need not be right
+     * @throws IllegalStateException saying what is wrong: an address in use, a journal that another process has
+     */
+    public static FieldEdge launch(FieldConfig config, MeterRegistry registry, Clock clock)
+            throws InterruptedException {
+        config.edge().mqtt().listeners().requireFree();
+        EdgeRuntime runtime = new EdgeRuntime(config.edge(), registry, clock);
+        try {
+            return new FieldEdge(config, runtime, new FieldMetrics(registry));
+        } catch (InterruptedException | RuntimeException e) {
+            runtime.close();
+            throw e;
+        }
+    }
+
+    /** The port of the broker's first listener. */
+    public int port() {
+        return broker.listener().getPort();
+    }
+
+    public Map<MqttListener, Integer> ports() {
+        return broker.ports();
+    }
+
+    /** What answers questions about its clients over HTTP. */
+    public ClientLookup clients() {
+        return new ClientLookup(clients, null);
+    }
+
+    /** @throws IllegalStateException if the journal's thread does not answer within 5 s */
+    public FieldStatus status() {
+        return Futures.await(parts.thread().submit(() -> status(group)), STATUS_TIMEOUT, "read the journal");
+    }
+
+    private FieldStatus status(Optional<GroupMember> member) {
+        JournalStore store = parts.store();
+        Gateways.Contact contact = gateways.lastContact();
+        Path deadLetters = uplink.deadLetters.file;
+        return new FieldStatus(
+                config.edge().edge().value(),
+                new FieldStatus.UplinkStatus(
+                        !config.uplink().addresses().isEmpty(),
+                        uplink.isOnline(),
+                        uplink.address(),
+                        uplink.problem(),
+                        age(contact.own()),
+                        uplink.refused()),
+                new FieldStatus.JournalStatus(
+                        store.backlog(),
+                        store.backlogBytes(),
+                        store.bytes(),
+                        config.journalBytes(),
+                        space.full().orElse(""),
+                        Files.exists(deadLetters) ? deadLetters.toAbsolutePath().toString() : ""),
+                new FieldStatus.MembersStatus(parts.members().size(), age(contact.any())),
+                new FieldStatus.OverlayStatus(
+                        config.group()
+                                .map(each -> each.protocol().name().toLowerCase(Locale.ROOT))
+                                .orElse(""),
+                        member.map(GroupMember::peers).orElse(List.of()),
+                        member.map(each -> List.copyOf(each.protocol.links())).orElse(List.of()),
+                        gateways.others()));
+    }
+
+    private long age(long time) {
+        return time == 0 ? -1 : Math.max(0, runtime.now() - time) / 1_000;
+    }
+
+    /** Dead if one of its threads has died, or its journal has failed for another reason than space. */
+    @Override
+    public Optional<String> dead() {
+        return runtime.dead();
+    }
+
+    /** Not ready while its journal is full; the uplink does not matter. */
+    @Override
+    public List<String> notReady() {
+        return runtime.notReady();
+    }
+
+    @Override
+    public void close() {
+        runtime.close();
+    }
+}

@@ -1,0 +1,64 @@
+package io.hereabouts.field;
+
+import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Writes the publications of the edge's clients to the journal. Thread-safe; never blocks. */
+final class JournalSink implements Publishing.Sink, Publishing.RetainedSink {
+    /** Of the publications that wait for the journal's thread; half as much at QoS 0. */
+    private static final long MAX_WAITING_BYTES = 32L << 20;
+
+    private static final int OVERHEAD_BYTES = 500;
+
+    private final JournalThread thread;
+    private final FieldJournal journal;
+    private final JournalSpace space;
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    JournalSink(JournalThread thread, FieldJournal journal, JournalSpace space) {
+        this.thread = thread;
+        this.journal = journal;
+        this.space = space;
+    }
+
+    /** Completes when the publication is synced. One that was accepted is written although the journal is full. */
+    @Override
+    public CompletableFuture<Void> write(int qos, String key, Publication publication) {
+        long bytes = OVERHEAD_BYTES + (long) publication.getPayload().remaining();
+        if (waitingBytes.addAndGet(bytes) > (qos == 0 ? MAX_WAITING_BYTES / 2 : MAX_WAITING_BYTES)) {
+            waitingBytes.addAndGet(-bytes);
+            return CompletableFuture.failedFuture(new IOException("the journal's disk does not keep up"));
+        }
+        CompletableFuture<Void> synced = new CompletableFuture<>();
+        thread.execute(() -> {
+            waitingBytes.addAndGet(-bytes);
+            if (journal.publish(key, publication)) {
+                thread.afterSync(() -> synced.complete(null));
+            } else {
+                synced.completeExceptionally(new IOException(space.full().orElse("the journal has failed")));
+            }
+        });
+        return synced;
+    }
+
+    @Override
+    public Optional<String> full() {
+        return space.full();
+    }
+
+    @Override
+    public boolean canRetain(RetainedKey key, int bytes) {
+        // the journal counts the whole record
+        return journal.canRetain(key, bytes + OVERHEAD_BYTES);
+    }
+
+    @Override
+    public CompletableFuture<Void> retainedByBroker(String topic, boolean clears) {
+        return CompletableFuture.completedFuture(null);
+    }
+}

@@ -1,0 +1,208 @@
+package io.hereabouts.field;
+
+import io.hereabouts.bridge.neighborhood.StatusTopics;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.PendingFilter;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicTree;
+import io.hereabouts.schemas.avro.NeighborhoodStatus;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What resolvers and routers are to an ordinary edge: makes interests active, and finds those that a publication is
+ * for. An interest is active here at once if its members are stored. While the uplink answers, that waits a moment for
+ * the uplink's SUBACK, so that nothing from Kafka is missed either. Owned by the edge's thread.
+ */
+final class LocalRouter implements Subscriptions.Requests {
+    private static final long UPLINK_MILLIS = 1_500;
+    private static final long MEMBERS_MILLIS = 10_000;
+    private static final String OUTDATED = "the uplink is out of reach: the members are those of the last contact";
+
+    private static final class Request {
+        final Interest interest;
+        final long since = JournalThread.ticks();
+
+        /** Null until the uplink has answered, or is known to be out of reach. */
+        PendingFilter.@Nullable Verdict uplink;
+
+        Request(Interest interest) {
+            this.interest = interest;
+        }
+    }
+
+    final Subscriptions subscriptions;
+    final StatusTopics statuses;
+    private final EdgeRuntime runtime;
+    private final StoredMembers members;
+    private final Demands demands;
+    private final BooleanSupplier inContact;
+    private final TopicTree<Map<Interest, Long>> handles = new TopicTree<>();
+    private final Map<Interest, Demand> held = new HashMap<>();
+    private final Map<Long, Request> requests = new LinkedHashMap<>();
+
+    /** @param inContact whether this edge or a gateway has an uplink now; thread-safe */
+    LocalRouter(
+            EdgeRuntime runtime,
+            SessionTable sessions,
+            StatusTopics.Sender broker,
+            StoredMembers members,
+            Demands demands,
+            BooleanSupplier inContact) {
+        this.runtime = runtime;
+        this.members = members;
+        this.demands = demands;
+        this.inContact = inContact;
+        this.subscriptions = new Subscriptions(
+                runtime.config().edge(),
+                this,
+                sessions,
+                List.of(JournalLog.GENERATION),
+                runtime.config().timing().retry().toMillis(),
+                0);
+        this.statuses = new StatusTopics(runtime, subscriptions, broker);
+        members.onChange(() -> runtime.loop().execute(this::advance));
+        runtime.every(EdgeRuntime.TICK, () -> subscriptions.tick(runtime.now()));
+        runtime.every(EdgeRuntime.TICK, this::advance);
+        runtime.every(Peers.ROUND, () -> subscriptions.neighborhoods().forEach(this::publishStatus));
+        runtime.sampledGauge("hereabouts.edge.subscriptions", subscriptions.table()::size);
+        runtime.sampledGauge("hereabouts.edge.interests", subscriptions::interestCount);
+    }
+
+    @Override
+    public void request(Interest interest, String descriptor, long requestId) {
+        if (Geofence.OfEntity.ofCanonical(descriptor).isPresent()) {
+            runtime.loop()
+                    .execute(() -> answer(
+                            requestId,
+                            ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                            "geofence: a field edge has no world model for ENTITY"));
+            return;
+        }
+        Request request = new Request(interest);
+        if (requests.putIfAbsent(requestId, request) != null) {
+            return;
+        }
+        Demand demand = new Demand(interest.topicFilter(), interest.neighborhood(), descriptor);
+        handles.computeIfAbsent(interest.topicFilter(), HashMap::new)
+                .put(
+                        interest,
+                        interest.isShared()
+                                ? interest.group().handle()
+                                : interest.neighborhood().handle());
+        if (held.put(interest, demand) == null) {
+            demands.add(demand);
+        }
+        EdgeLoop.watch(demands.subscribed(demand)
+                .thenAcceptAsync(
+                        verdict -> {
+                            request.uplink = verdict;
+                            advance(requestId, request);
+                        },
+                        runtime.loop()));
+    }
+
+    @Override
+    public void withdraw(Interest interest) {
+        Demand demand = held.remove(interest);
+        Map<Interest, Long> ofFilter = handles.get(interest.topicFilter());
+        if (demand != null && ofFilter != null) {
+            demands.remove(demand);
+            ofFilter.remove(interest);
+            if (ofFilter.isEmpty()) {
+                handles.remove(interest.topicFilter());
+            }
+        }
+    }
+
+    private void advance() {
+        new LinkedHashMap<>(requests).forEach(this::advance);
+    }
+
+    /** What the uplink refuses is still served here, unless it needs members. */
+    private void advance(long id, Request request) {
+        if (!requests.containsKey(id)) {
+            return;
+        }
+        NeighborhoodId neighborhood = request.interest.neighborhood();
+        PendingFilter.Verdict uplink = request.uplink;
+        long waited = JournalThread.ticks() - request.since;
+        Optional<StoredMembers.Known> known = members.of(neighborhood);
+        if (neighborhood.hasMembers()
+                && uplink != null
+                && uplink.code() != ReasonCode.SUCCESS
+                && (known.isEmpty() || uplink.code() != ReasonCode.QUOTA_EXCEEDED)) {
+            answer(id, uplink.code(), "the uplink refuses it: " + uplink.reason());
+        } else if (known.filter(StoredMembers.Known::isTooLarge).isPresent()) {
+            answer(id, ReasonCode.QUOTA_EXCEEDED, "neighborhood: has too many members for a field edge");
+        } else if (!neighborhood.hasMembers() || known.isPresent()) {
+            if (uplink != null || waited >= UPLINK_MILLIS) {
+                publishStatus(neighborhood);
+                answer(id, ReasonCode.SUCCESS, "");
+            }
+        } else if (waited >= MEMBERS_MILLIS || !inContact.getAsBoolean()) {
+            answer(
+                    id,
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "neighborhood: its members are not stored, and no uplink has sent them; see field.neighborhoods");
+        }
+    }
+
+    private void answer(long id, ReasonCode code, String reason) {
+        requests.remove(id);
+        subscriptions.resolved(id, JournalLog.GENERATION, code, reason, Map.of());
+    }
+
+    /** Clients are notified only of a change. */
+    private void publishStatus(NeighborhoodId neighborhood) {
+        NeighborhoodStatus status =
+                members.of(neighborhood).map(known -> known.status).orElse(null);
+        try {
+            if (status != null) {
+                statuses.changed(
+                        inContact.getAsBoolean()
+                                ? status
+                                : NeighborhoodStatus.newBuilder(status)
+                                        .setFailure(OUTDATED)
+                                        .build());
+            }
+        } catch (UndecodableException e) {
+            runtime.metrics().ignored("undecodable");
+        }
+    }
+
+    /** The handles of the neighborhoods, regions and groups that have a candidate for the publication. */
+    List<Long> handles(JournalLog.Parsed parsed) {
+        Set<Long> found = new LinkedHashSet<>();
+        handles.forEachMatching(
+                parsed.publication().getTopic(),
+                ofFilter -> ofFilter.forEach((interest, handle) -> {
+                    if (isIn(interest.neighborhood(), parsed)) {
+                        found.add(handle);
+                    }
+                }));
+        return List.copyOf(found);
+    }
+
+    /** A region need not be tested, since the geofences in it are. Routers may know a member sooner than this edge. */
+    boolean isIn(NeighborhoodId neighborhood, JournalLog.Parsed parsed) {
+        return !neighborhood.hasMembers()
+                || members.contains(neighborhood, parsed.relayed().getKey())
+                || parsed.relayed().getNeighborhoods().contains(neighborhood.value());
+    }
+}

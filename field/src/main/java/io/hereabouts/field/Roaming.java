@@ -1,0 +1,354 @@
+package io.hereabouts.field;
+
+import io.hereabouts.bridge.delivery.StoredOutbox;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.session.ClientConnection;
+import io.hereabouts.bridge.session.SessionTransfer;
+import io.hereabouts.bridge.subscription.HiddenTopics;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionCodec;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.overlay.Codec;
+import io.hereabouts.overlay.Entry;
+import io.hereabouts.overlay.Filter;
+import io.hereabouts.overlay.VersionVector;
+import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets clients move between the edges of a group. To the protocol, a session that outlives its connection is a
+ * subscriber: its filters are its subscriptions, and one more that says where it is. The edge that a client connects to
+ * claims it, and the one that had it ends its own.
+ *
+ * <p>With {@code replicate} each edge has what the client missed, and the old one says in the journal how far the
+ * client has come, as a version vector. With {@code mft} the old edge replays what waited. Owned by the edge's thread.
+ */
+final class Roaming implements SessionTransfer.Listener {
+    private static final String CURSOR = "cursor/";
+    private static final TopicFilter HEADER = TopicFilter.parse(HiddenTopics.ROOT + "session");
+    private static final Duration CHECKPOINT = Duration.ofSeconds(10);
+    private static final long RELEASE_MILLIS = 2_000;
+    private static final long REPLAY_BYTES = 1L << 20;
+
+    /** @param user none or one */
+    record Header(String edge, List<String> user, String aclDigest, long expirySeconds, boolean connected) {
+        @Nullable
+        String owner() {
+            return user.isEmpty() ? null : user.get(0);
+        }
+    }
+
+    /**
+     * @param released whether the client was not connected, so that this is the last
+     * @param delivered the entries that it has had
+     * @param session a framed {@link SessionCursor}
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Cursor(boolean released, VersionVector delivered, byte[] session) {}
+
+    private record Elsewhere(Header header, List<Subscription> subscriptions, long heardAt) {}
+
+    /** A session that was offered, and waits for its last cursor. */
+    private record Awaited(Header header, long deadline) {}
+
+    private final Downloader.Shared edge;
+    private final EdgeRuntime runtime;
+    private final GroupMember group;
+    private final SessionTransfer sessions;
+    private final LongSupplier dispatched;
+    private final Map<String, Elsewhere> elsewhere = new HashMap<>();
+    private final Map<String, Awaited> awaited = new HashMap<>();
+
+    /** The sessions here, as they were last announced to the group. */
+    private final Map<String, Set<Filter>> announced = new HashMap<>();
+
+    private final Set<String> changed = new LinkedHashSet<>();
+    private final AtomicBoolean hasNewPublications = new AtomicBoolean();
+
+    /** @param dispatched the offset up to which the journal has been delivered from */
+    Roaming(Downloader.Shared edge, GroupMember group, SessionTransfer sessions, LongSupplier dispatched) {
+        this.edge = edge;
+        this.runtime = edge.runtime();
+        this.group = group;
+        this.sessions = sessions;
+        this.dispatched = dispatched;
+        runtime.loop().execute(() -> sessions.addListener(this));
+        group.onSession((client, filters) -> runtime.loop().execute(() -> subscribedElsewhere(client, filters)));
+        edge.journal().onAppend(entry -> {
+            if (!entry.holdsState()) {
+                hasNewPublications.set(true);
+            } else if (entry.name().startsWith(CURSOR)) {
+                runtime.loop().execute(() -> resume(entry.name().substring(CURSOR.length())));
+            }
+        });
+        runtime.every(EdgeRuntime.TICK, () -> List.copyOf(awaited.keySet()).forEach(this::resume));
+        runtime.every(CHECKPOINT, this::checkpoint);
+    }
+
+    /** Announces the sessions that an earlier run has left; after it has said which of them have moved. */
+    void start() {
+        sessions.clients().forEach(this::changed);
+    }
+
+    @Override
+    public void changed(String client) {
+        if (changed.isEmpty()) {
+            runtime.loop().execute(() -> {
+                List<String> clients = List.copyOf(changed);
+                changed.clear();
+                clients.forEach(this::announce);
+            });
+        }
+        changed.add(client);
+    }
+
+    private void announce(String client) {
+        if (sessions.isMoving(client) || awaited.containsKey(client) || elsewhere.containsKey(client)) {
+            return;
+        }
+        SessionTransfer.Snapshot session = sessions.export(client).orElse(null);
+        if (session == null) {
+            if (announced.remove(client) != null) {
+                edge.thread().execute(() -> forget(client));
+            }
+            return;
+        }
+        SessionCursor cursor = session.cursor();
+        Set<Filter> filters = filters(
+                header(session.user(), cursor.getAclDigest(), cursor.getExpiryInterval(), isConnected(session)),
+                session.subscriptions());
+        if (!filters.equals(announced.put(client, filters))) {
+            storeCursor(client, session, !isConnected(session));
+            edge.thread().execute(() -> group.protocol.subscribe(client, filters));
+        }
+    }
+
+    private void forget(String client) {
+        group.left(client);
+        group.protocol.subscribe(client, Set.of());
+        if (group.replicates) {
+            edge.journal().put(CURSOR + client, new byte[0]);
+        }
+    }
+
+    /** Bounds the duplicates of a client that moves without a word from this edge. */
+    private void checkpoint() {
+        if (hasNewPublications.getAndSet(false)) {
+            announced.keySet().forEach(client -> sessions.export(client)
+                    .filter(Roaming::isConnected)
+                    .ifPresent(session -> storeCursor(client, session, false)));
+        }
+    }
+
+    private void storeCursor(String client, SessionTransfer.Snapshot session, boolean released) {
+        if (!group.replicates) {
+            return;
+        }
+        StoredQueue queue = session.cursor().getQueue();
+        edge.thread().execute(() -> {
+            VersionVector delivered = edge.journal().versionsBefore(queue.getOffset());
+            List<Long> triples = queue.getWatermarks();
+            for (int i = 0; i + 2 < triples.size(); i += 3) {
+                delivered.advance(triples.get(i + 1).intValue(), triples.get(i + 2));
+            }
+            edge.journal()
+                    .put(
+                            CURSOR + client,
+                            Codec.encode(new Cursor(released, delivered, Framing.encode(session.cursor()))));
+        });
+    }
+
+    private void subscribedElsewhere(String client, Set<Filter> filters) {
+        Elsewhere other;
+        try {
+            other = parse(client, filters);
+        } catch (IllegalArgumentException | UndecodableException e) {
+            runtime.metrics().ignored("undecodable");
+            return;
+        }
+        Optional<SessionTransfer.Snapshot> here = sessions.export(client);
+        boolean isOwn = other != null
+                && other.header.edge.equals(runtime.config().edge().value());
+        boolean isConnectedHere =
+                awaited.containsKey(client) || here.filter(Roaming::isConnected).isPresent();
+        if (isOwn || (isConnectedHere && (other == null || !other.header.connected))) {
+            // what was announced is not what the group has
+            elsewhere.remove(client);
+            announced.put(client, Set.of());
+            changed(client);
+            return;
+        }
+        announced.remove(client);
+        awaited.remove(client);
+        elsewhere.compute(client, (same, before) -> other);
+        if (other != null && here.isPresent()) {
+            storeCursor(client, here.get(), /* released= */ true);
+            long from = here.get().cursor().getQueue().getOffset();
+            edge.thread().execute(() -> replay(client, from));
+        }
+        sessions.evict(client, other == null ? runtime.config().edge() : EdgeId.of(other.header.edge), other != null);
+    }
+
+    private void replay(String client, long from) {
+        group.left(client);
+        List<JournalStore.Row> rows =
+                group.replicates ? List.of() : edge.store().read(from, REPLAY_BYTES);
+        rows.stream()
+                .filter(row -> JournalLog.parse(row)
+                        .filter(each -> !each.relayed().getRetained()
+                                && Set.of("", client).contains(each.relayed().getRecipient()))
+                        .isPresent())
+                .forEach(row -> group.protocol.replay(client, edge.journal().outgoing(row)));
+        if (!rows.isEmpty()) {
+            edge.thread().execute(() -> replay(client, rows.get(rows.size() - 1).offset() + 1));
+        }
+    }
+
+    @Override
+    public void connecting(ClientConnection.Request request) {
+        String client = request.client();
+        Elsewhere other = elsewhere.get(client);
+        if (other == null) {
+            return;
+        }
+        Header header = other.header;
+        boolean isExpired = !header.connected && JournalThread.ticks() - other.heardAt > header.expirySeconds * 1_000;
+        boolean isRefused = !isExpired
+                && SessionRegistry.areDifferentUsers(
+                        header.owner(), request.identity().user());
+        boolean resumes = !isExpired && !request.cleanStart();
+        SessionCursor bare =
+                cursor(header, StoredOutbox.emptyAt(runtime.config().edge(), dispatched.getAsLong()));
+        if (isRefused || resumes) {
+            sessions.offer(
+                    client,
+                    EdgeId.of(header.edge),
+                    new SessionTransfer.Snapshot(header.owner(), bare, other.subscriptions));
+        }
+        if (isRefused) {
+            return;
+        }
+        elsewhere.remove(client);
+        announced.put(client, Set.of());
+        if (resumes && !group.replicates) {
+            sessions.release(client, bare);
+            edge.thread().execute(() -> group.arrived(client));
+            return;
+        }
+        Set<Filter> claim = filters(
+                header(request.identity().user(), header.aclDigest, request.expirySeconds(), true),
+                resumes ? other.subscriptions : List.of());
+        edge.thread().execute(() -> group.protocol.subscribe(client, claim));
+        if (resumes) {
+            awaited.put(client, new Awaited(header, JournalThread.ticks() + RELEASE_MILLIS));
+            resume(client);
+        }
+    }
+
+    /** Releases an offered session if its last cursor is here, or is not worth waiting for. */
+    private void resume(String client) {
+        Awaited session = awaited.get(client);
+        if (session != null) {
+            EdgeLoop.watch(edge.thread()
+                    .submit(() -> lastCursor(client, session))
+                    .thenAcceptAsync(
+                            found -> found.filter(cursor -> awaited.remove(client, session))
+                                    .ifPresent(cursor -> sessions.release(client, cursor)),
+                            runtime.loop()));
+        }
+    }
+
+    /** For the journal's thread. */
+    private Optional<SessionCursor> lastCursor(String client, Awaited session) {
+        Entry state = edge.journal().state(CURSOR + client);
+        EdgeId self = runtime.config().edge();
+        try {
+            Cursor cursor = Codec.decode(state == null ? new byte[0] : state.body(), Cursor.class);
+            if (!cursor.released
+                    && JournalThread.ticks() < session.deadline
+                    && !group.peers().isEmpty()) {
+                return Optional.empty();
+            }
+            SessionCursor stored = Framing.decode(cursor.session, SessionCursor.class);
+            List<Long> watermarks = new ArrayList<>();
+            cursor.delivered
+                    .runs()
+                    .forEach(run -> Collections.addAll(
+                            watermarks, (long) JournalLog.GENERATION, (long) run, cursor.delivered.get(run)));
+            StoredQueue queue = StoredQueue.newBuilder(
+                            Objects.requireNonNullElse(stored.getQueue(), StoredOutbox.emptyAt(self, 0)))
+                    .setEdge(self.value())
+                    .setOffset(edge.journal().firstBeyond(cursor.delivered))
+                    .setWatermarks(watermarks)
+                    .build();
+            return Optional.of(SessionCursor.newBuilder(cursor(session.header, queue))
+                    .setReceived(stored.getReceived())
+                    .setLocation(stored.getLocation())
+                    .build());
+        } catch (IllegalArgumentException | UndecodableException e) {
+            return Optional.of(cursor(
+                    session.header, StoredOutbox.emptyAt(self, edge.store().end())));
+        }
+    }
+
+    /** It has just been disconnected, by this edge's clock. */
+    private SessionCursor cursor(Header header, StoredQueue queue) {
+        return new SessionCursor(header.expirySeconds, runtime.now(), header.aclDigest, false, List.of(), null, queue);
+    }
+
+    private static boolean isConnected(SessionTransfer.Snapshot session) {
+        return session.cursor().getDisconnectedAt() == null;
+    }
+
+    private Header header(@Nullable String user, String aclDigest, long expirySeconds, boolean connected) {
+        return new Header(
+                runtime.config().edge().value(), Stream.ofNullable(user).toList(), aclDigest, expirySeconds, connected);
+    }
+
+    private static Set<Filter> filters(Header header, List<Subscription> subscriptions) {
+        Base64.Encoder text = Base64.getEncoder();
+        Set<Filter> filters =
+                new LinkedHashSet<>(List.of(new Filter(HEADER, text.encodeToString(Codec.encode(header)))));
+        subscriptions.forEach(each ->
+                filters.add(new Filter(each.topicFilter(), text.encodeToString(SubscriptionCodec.encode(each)))));
+        return filters;
+    }
+
+    /** Null for a session that has ended. */
+    private static @Nullable Elsewhere parse(String client, Set<Filter> filters) throws UndecodableException {
+        Header header = null;
+        List<Subscription> subscriptions = new ArrayList<>();
+        for (Filter filter : filters) {
+            byte[] detail = Base64.getDecoder().decode(filter.detail());
+            if (filter.topics().equals(HEADER)) {
+                header = Codec.decode(detail, Header.class);
+                EdgeId.of(header.edge);
+            } else {
+                SubscriptionCodec.decode(client, Framing.decode(detail, StoredSubscription.class))
+                        .ifPresent(subscriptions::add);
+            }
+        }
+        return header == null ? null : new Elsewhere(header, subscriptions, JournalThread.ticks());
+    }
+}

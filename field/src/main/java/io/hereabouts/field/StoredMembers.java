@@ -1,0 +1,118 @@
+package io.hereabouts.field;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.avro.Members;
+import io.hereabouts.schemas.avro.NeighborhoodStatus;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.SliceIds;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of neighborhoods, as an uplink has last sent them to this edge or to a gateway of its group. They stay
+ * when their subscribers leave. Thread-safe, unless a method says otherwise.
+ */
+final class StoredMembers {
+    private static final String PREFIX = "members/";
+
+    /** Beyond so many neighborhoods, those that nobody wants are forgotten. */
+    private static final int MAX_STORED = 256;
+
+    /** What is known of one neighborhood; its ids are unpacked when they are first needed. */
+    static final class Known {
+        final String digest;
+        final NeighborhoodStatus status;
+        private final @Nullable ByteBuffer packed;
+        private @Nullable Set<String> ids;
+
+        private Known(Members members) throws UndecodableException {
+            this.digest = members.getDigest();
+            this.status = Framing.decode(members.getStatus(), NeighborhoodStatus.class);
+            this.packed = members.getIds();
+        }
+
+        boolean isTooLarge() {
+            return packed == null;
+        }
+
+        private synchronized boolean contains(String entity) {
+            if (ids == null) {
+                ids = unpack();
+            }
+            return ids.contains(entity);
+        }
+
+        private Set<String> unpack() {
+            Set<String> all = new HashSet<>();
+            try {
+                if (packed != null) {
+                    byte[] bytes = new byte[packed.remaining()];
+                    packed.duplicate().get(bytes);
+                    SliceIds.decode(bytes, status.getEntityCount(), id -> all.add(new String(id, UTF_8)));
+                }
+                return all;
+            } catch (UndecodableException e) {
+                return Set.of();
+            }
+        }
+    }
+
+    private final FieldJournal journal;
+    private final Map<NeighborhoodId, Known> known = new ConcurrentHashMap<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    StoredMembers(FieldJournal journal) {
+        this.journal = journal;
+        journal.followState(PREFIX, (id, body) -> changed(NeighborhoodId.of(id), body));
+    }
+
+    private void changed(NeighborhoodId neighborhood, byte[] body) {
+        try {
+            if (body.length == 0) {
+                known.remove(neighborhood);
+            } else {
+                known.put(neighborhood, new Known(Framing.decode(body, Members.class)));
+            }
+            listeners.forEach(Runnable::run);
+        } catch (UndecodableException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** The listener is run on the journal's thread after each change. */
+    void onChange(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /** Stores what the uplink has sent. For the journal's thread. */
+    void put(Members members, Set<NeighborhoodId> wanted) throws UndecodableException {
+        journal.put(PREFIX + new Known(members).status.getNeighborhood(), Framing.encode(members));
+        List.copyOf(known.keySet()).stream()
+                .filter(neighborhood -> !wanted.contains(neighborhood))
+                .limit(Math.max(0, known.size() - MAX_STORED))
+                .forEach(neighborhood -> journal.put(PREFIX + neighborhood, new byte[0]));
+    }
+
+    Optional<Known> of(NeighborhoodId neighborhood) {
+        return Optional.ofNullable(known.get(neighborhood));
+    }
+
+    boolean contains(NeighborhoodId neighborhood, String entity) {
+        Known members = known.get(neighborhood);
+        return members != null && members.contains(entity);
+    }
+
+    int size() {
+        return known.size();
+    }
+}

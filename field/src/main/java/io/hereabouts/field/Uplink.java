@@ -1,0 +1,208 @@
+package io.hereabouts.field;
+
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.bridge.subscription.PendingFilter;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a connection to one of the ordinary edges in {@code field.uplink}, trying them in turn, and logs its outages. A
+ * connection that is silent is given up, because a link may drop packets without ever saying so. Owned by the journal's
+ * thread.
+ */
+final class Uplink implements UplinkConnection.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(Uplink.class);
+    private static final long FIRST_PAUSE_MILLIS = 250;
+    private static final long MAX_PAUSE_MILLIS = 5_000;
+    private static final long TAKEN_OVER_MILLIS = 60_000;
+    private static final long SILENCE_MILLIS = 15_000;
+    private static final long MAX_SILENCE_MILLIS = 600_000;
+
+    /** Until the next edge has read the watermarks of the last. */
+    private static final long WATERMARK_MILLIS = 2_500;
+
+    private record Session(Uploader up, Downloader down) {}
+
+    private final FieldConfig config;
+    private final Downloader.Shared edge;
+    private final Gateways gateways;
+    private final FieldMetrics metrics;
+    final DeadLetterFile deadLetters;
+
+    /** The callback of the CONNACK may come after those of the first messages. */
+    private final List<Mqtt5Publish> early = new ArrayList<>();
+
+    private @Nullable UplinkConnection connection;
+
+    /** Null until the CONNACK. */
+    private @Nullable Session session;
+
+    private int attempts;
+    private long connectAt = JournalThread.ticks();
+    private long pause = FIRST_PAUSE_MILLIS;
+    private long heardAt;
+    private long connectedAt;
+
+    /** Doubles while connections begin and then go silent, as with a large message on a slow link. */
+    private long silence = SILENCE_MILLIS;
+
+    private boolean online;
+    private boolean stopped;
+    private long outageSince;
+    private String problem = "";
+
+    Uplink(FieldConfig config, Downloader.Shared edge, Gateways gateways, FieldMetrics metrics) {
+        this.config = config;
+        this.edge = edge;
+        this.gateways = gateways;
+        this.metrics = metrics;
+        this.deadLetters = new DeadLetterFile(config.directory());
+    }
+
+    /** To be called in each commit of the journal. */
+    void advance() {
+        long now = JournalThread.ticks();
+        List<URI> addresses = config.uplink().addresses();
+        if (connection == null && !stopped && !addresses.isEmpty() && now >= connectAt) {
+            connection = new UplinkConnection(addresses.get(attempts % addresses.size()), config, edge.thread(), this);
+            // longer than the silence, since a PINGREQ would wait behind a large message too
+            connection.open((int) (silence / 750));
+        }
+        if (session != null && now - heardAt > silence) {
+            long waited = silence;
+            silence = Math.min(2 * silence, MAX_SILENCE_MILLIS);
+            failed("no answer for " + waited / 1_000 + " s", UplinkConnection.Failure.LOST);
+        } else if (session != null && session.up.isStopped()) {
+            failed("cannot write to " + deadLetters.file, UplinkConnection.Failure.LOST);
+        }
+        if (session == null) {
+            edge.demands().answer(demand -> PendingFilter.Verdict.GRANTED);
+        } else {
+            session.down.advance();
+            session.up.advance();
+        }
+    }
+
+    @Override
+    public void connected(boolean sessionPresent) {
+        UplinkConnection open = Objects.requireNonNull(connection);
+        Downloader down = new Downloader(edge, open, metrics);
+        if (!sessionPresent && down.hadSubscriptions()) {
+            LOG.warn("The uplink has no session of this edge any more; what waited in it is lost");
+        }
+        session = new Session(new Uploader(open, edge.journal(), edge.store(), gateways, deadLetters, metrics), down);
+        heardAt = JournalThread.ticks();
+        connectedAt = heardAt;
+        early.forEach(down::received);
+        early.clear();
+    }
+
+    @Override
+    public void received(Mqtt5Publish publish) {
+        heardAt = JournalThread.ticks();
+        if (session == null) {
+            early.add(publish);
+        } else {
+            session.down.received(publish);
+        }
+    }
+
+    /** An edge accepts connections also while its Kafka is down, so only this ends an outage. */
+    @Override
+    public void answered() {
+        heardAt = JournalThread.ticks();
+        gateways.contact();
+        if (heardAt - connectedAt > 4 * silence) {
+            silence = SILENCE_MILLIS;
+        }
+        if (!online) {
+            online = true;
+            pause = FIRST_PAUSE_MILLIS;
+            if (problem.isEmpty()) {
+                LOG.info("Connected to uplink {}", address());
+            } else {
+                LOG.warn(
+                        "Reached uplink {} after {} s; backlog: {}",
+                        address(),
+                        (heardAt - outageSince) / 1_000,
+                        edge.store().backlog());
+            }
+            problem = "";
+        }
+    }
+
+    @Override
+    public void failed(String reason, UplinkConnection.Failure kind) {
+        if (problem.isEmpty()) {
+            outageSince = JournalThread.ticks();
+            LOG.warn(
+                    "{} uplink {} ({}); working from the journal, and retrying",
+                    online ? "Lost" : "Cannot reach",
+                    address(),
+                    reason);
+        } else if (kind == UplinkConnection.Failure.REFUSED && !problem.endsWith(reason)) {
+            LOG.warn("Uplink {} refuses this edge: {}", address(), reason);
+        }
+        problem = address() + ": " + reason;
+        boolean mayDuplicate = session != null
+                && session.up.isWaiting()
+                && config.uplink().addresses().size() > 1;
+        disconnect();
+        connectAt = JournalThread.ticks() + (mayDuplicate ? WATERMARK_MILLIS : 0);
+        connectAt += kind == UplinkConnection.Failure.TAKEN_OVER ? TAKEN_OVER_MILLIS : 0;
+        if (++attempts % config.uplink().addresses().size() == 0) {
+            connectAt += pause;
+            pause = Math.min(2 * pause, MAX_PAUSE_MILLIS);
+        }
+    }
+
+    private void disconnect() {
+        if (session != null) {
+            session.up.record();
+        }
+        if (connection != null) {
+            connection.close();
+        }
+        if (online) {
+            gateways.offline();
+        }
+        early.clear();
+        connection = null;
+        session = null;
+        online = false;
+    }
+
+    void stop() {
+        stopped = true;
+        disconnect();
+    }
+
+    boolean isOnline() {
+        return online;
+    }
+
+    /** Of the present connection; empty if there is none. */
+    String address() {
+        return connection == null ? "" : connection.address.toString();
+    }
+
+    /** Why the last connection has failed; empty while one works. */
+    String problem() {
+        return problem;
+    }
+
+    /** The subscriptions that the uplink refuses, each with the reason. */
+    List<String> refused() {
+        return session == null
+                ? List.of()
+                : session.down.refused().entrySet().stream()
+                        .map(each -> each.getKey() + ": " + each.getValue())
+                        .sorted()
+                        .toList();
+    }
+}

@@ -1,0 +1,219 @@
+package io.hereabouts.field;
+
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
+import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.Mqtt5Unsubscribe;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.subscription.PendingFilter;
+import io.hereabouts.schemas.mqtt.MqttFailures;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.reactivex.disposables.CompositeDisposable;
+import io.reactivex.processors.UnicastProcessor;
+import io.reactivex.schedulers.Schedulers;
+import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One MQTT connection to an uplink. Each has a client of its own, so that nothing is sent again but by the
+ * {@link Uploader}, in order. The session at the uplink never expires. Owned by the journal's thread, where all
+ * callbacks run, and none after {@link #close}.
+ */
+final class UplinkConnection {
+
+    private static final int CONNECT_SECONDS = 5;
+    private static final int CONNACK_SECONDS = 20;
+    private static final int PACKET_OVERHEAD_BYTES = 64;
+
+    /** The uplink's Receive Maximum, and so many of this edge's. */
+    static final int WINDOW = EdgeConfig.RECEIVE_MAXIMUM;
+
+    /** How a connection has ended. */
+    enum Failure {
+        LOST,
+        REFUSED,
+        TAKEN_OVER
+    }
+
+    /** What it reports to. */
+    interface Listener {
+        void connected(boolean sessionPresent);
+
+        /** It has to be {@linkplain Mqtt5Publish#acknowledge acknowledged}. */
+        void received(Mqtt5Publish publish);
+
+        /** The uplink has answered something. */
+        void answered();
+
+        void failed(String reason, Failure kind);
+    }
+
+    final URI address;
+    private final JournalThread thread;
+    private final Listener listener;
+    private final Mqtt5AsyncClient client;
+    private final CompositeDisposable flows = new CompositeDisposable();
+    private final UnicastProcessor<Mqtt5Publish> outgoing = UnicastProcessor.create();
+    private final Deque<Consumer<Optional<String>>> unanswered = new ArrayDeque<>();
+    private int maxRecordBytes;
+    private boolean closed;
+
+    UplinkConnection(URI address, FieldConfig config, JournalThread thread, Listener listener) {
+        this.address = address;
+        this.thread = thread;
+        this.listener = listener;
+        this.client = Mqtt5Client.builder()
+                .identifier(UplinkProtocol.CLIENT_PREFIX + config.edge().edge())
+                .transportConfig()
+                .serverHost(address.getHost())
+                .serverPort(address.getPort())
+                .sslConfig(address.getScheme().equals("mqtts") ? config.uplink().tls() : null)
+                .socketConnectTimeout(CONNECT_SECONDS, TimeUnit.SECONDS)
+                .mqttConnectTimeout(CONNACK_SECONDS, TimeUnit.SECONDS)
+                .applyTransportConfig()
+                .executorConfig()
+                .nettyThreads(1)
+                .applicationScheduler(Schedulers.from(thread))
+                .applyExecutorConfig()
+                .simpleAuth(config.uplink().credentials().orElse(null))
+                .addDisconnectedListener(context -> thread.execute(() -> fail(context.getCause())))
+                .buildAsync();
+    }
+
+    /** @param keepAliveSeconds at most 65,535 */
+    void open(int keepAliveSeconds) {
+        // before the CONNACK, or what waits in the session would be acknowledged and dropped
+        flows.add(client.toRx()
+                .publishes(MqttGlobalPublishFilter.ALL, /* manualAcknowledgement= */ true)
+                .subscribe(this::received, this::fail));
+        whenAnswered(
+                client.connectWith()
+                        .cleanStart(false)
+                        .noSessionExpiry()
+                        .keepAlive(keepAliveSeconds)
+                        .restrictions()
+                        .receiveMaximum(WINDOW)
+                        .applyRestrictions()
+                        .send(),
+                (connack, failure) -> {
+                    if (connack == null) {
+                        fail(Objects.requireNonNull(failure));
+                    } else {
+                        maxRecordBytes = connack.getRestrictions().getMaximumPacketSize() - PACKET_OVERHEAD_BYTES;
+                        flows.add(client.toRx().publish(outgoing).subscribe(this::published, this::fail));
+                        listener.connected(connack.isSessionPresent());
+                    }
+                });
+    }
+
+    private void received(Mqtt5Publish publish) {
+        if (!closed) {
+            listener.received(publish);
+        }
+    }
+
+    /** @param answer is given why the uplink refuses the record for good, if it does */
+    void send(byte[] record, Consumer<Optional<String>> answer) {
+        if (record.length > maxRecordBytes) {
+            // an empty record is refused, and keeps the answers in order
+            send(new byte[0], refusal -> answer.accept(Optional.of("exceeds the uplink's mqtt.max-packet")));
+            return;
+        }
+        unanswered.add(answer);
+        Mqtt5Publish publish = Mqtt5Publish.builder()
+                .topic(UplinkProtocol.TOPIC)
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .payload(record)
+                .build();
+        thread.afterSync(() -> outgoing.onNext(publish));
+    }
+
+    private void published(Mqtt5PublishResult result) {
+        Throwable error = result.getError().orElse(null);
+        if (closed) {
+            return;
+        }
+        if (error == null || error instanceof Mqtt5PubAckException) {
+            listener.answered();
+            unanswered.remove().accept(Optional.ofNullable(error).map(MqttFailures::of));
+        } else {
+            fail(error);
+        }
+    }
+
+    void subscribe(Mqtt5Subscribe subscribe, Consumer<PendingFilter.Verdict> answer) {
+        whenAnswered(client.subscribe(subscribe), (suback, failure) -> {
+            if (failure instanceof Mqtt5SubAckException refused) {
+                Mqtt5SubAck packet = refused.getMqttMessage();
+                answer.accept(new PendingFilter.Verdict(
+                        ReasonCode.of(packet.getReasonCodes().get(0).getCode()),
+                        // HiveMQ ends each with a full stop, and will do so again
+                        packet.getReasonString()
+                                .map(text -> text.toString().replaceFirst("\\. $", ""))
+                                .orElse("")));
+            } else if (failure == null) {
+                answer.accept(PendingFilter.Verdict.GRANTED);
+            } else {
+                fail(failure);
+            }
+        });
+    }
+
+    void unsubscribe(Mqtt5Unsubscribe unsubscribe, Runnable done) {
+        whenAnswered(client.unsubscribe(unsubscribe), (unsuback, failure) -> {
+            if (failure == null) {
+                done.run();
+            } else {
+                fail(failure);
+            }
+        });
+    }
+
+    private <T> void whenAnswered(CompletableFuture<T> answer, BiConsumer<@Nullable T, @Nullable Throwable> then) {
+        var unused = answer.whenComplete((value, failure) -> thread.execute(() -> {
+            if (!closed) {
+                then.accept(value, failure instanceof CompletionException ? failure.getCause() : failure);
+            } else if (value instanceof Mqtt5ConnAck) {
+                var unusedEnd = client.disconnect();
+            }
+        }));
+    }
+
+    private void fail(Throwable cause) {
+        boolean takenOver = cause instanceof Mqtt5DisconnectException disconnect
+                && disconnect.getMqttMessage().getReasonCode() == Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER;
+        if (!closed && takenOver) {
+            listener.failed("another field edge has the same edge.id; each needs its own", Failure.TAKEN_OVER);
+        } else if (!closed) {
+            listener.failed(
+                    MqttFailures.of(cause), cause instanceof Mqtt5ConnAckException ? Failure.REFUSED : Failure.LOST);
+        }
+    }
+
+    void close() {
+        closed = true;
+        // in this order, or the client would acknowledge what has no subscriber any more
+        var unused = client.disconnect().whenComplete((done, failure) -> flows.dispose());
+    }
+}

@@ -1,0 +1,107 @@
+package io.hereabouts.bridge.relay;
+
+import io.hereabouts.bridge.neighborhood.StatusTopics;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.avro.FieldReport;
+import io.hereabouts.schemas.avro.Members;
+import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The uplink of field edges: takes their uploads, and sends them the members of their neighborhoods. Thread-safe. */
+public final class FieldEdges {
+    /** A field edge that has not reported for so long no longer counts in the gauges. */
+    private static final long SILENCE_MILLIS = 30_000;
+
+    private record Backlog(long publications, long reportedAt) {}
+
+    private final EdgeRuntime runtime;
+    private final SubscriptionTable table;
+    private final StatusTopics statuses;
+    private final Supplier<Generations> generations;
+    private final Uploads uploads;
+
+    // of the edge's thread
+    private final Map<String, Backlog> backlogs = new HashMap<>();
+
+    /** Null until a field edge needs it. */
+    private @Nullable MemberReader members;
+
+    public FieldEdges(
+            EdgeRuntime runtime,
+            SessionRegistry registry,
+            Sessions sessions,
+            SubscriptionTable table,
+            StatusTopics statuses,
+            Supplier<Generations> generations) {
+        this.runtime = runtime;
+        this.table = table;
+        this.statuses = statuses;
+        this.generations = generations;
+        this.uploads = new Uploads(registry, runtime.clock(), runtime.metrics()::duplicate);
+        runtime.every(Peers.ROUND, () -> uploads.store(sessions::store));
+        runtime.onClose(() -> uploads.store(sessions::store));
+        runtime.every(EdgeRuntime.SWEEP, () -> backlogs.values()
+                .removeIf(each -> runtime.now() - each.reportedAt > SILENCE_MILLIS));
+        runtime.sampledGauge("hereabouts.edge.field.edges", backlogs::size);
+        runtime.sampledGauge("hereabouts.edge.field.backlog", () -> backlogs.values().stream()
+                .mapToLong(Backlog::publications)
+                .sum());
+    }
+
+    /** The uploads of one connection. For one thread. */
+    public interface Upload {
+        /** Runs the write unless the publication is a duplicate; completes when Kafka has it and all before it. */
+        CompletableFuture<Void> write(RelayedPublication relayed, Supplier<CompletableFuture<Void>> write);
+    }
+
+    /** @param user that the connection has proved to be; empty if it is anonymous */
+    public Upload open(String user) {
+        Map<SessionKey, Uploads.Chain> chains = new HashMap<>();
+        return (relayed, write) ->
+                uploads.write(chains, SessionKey.upload(user, relayed.getEpoch()), relayed.getSequence(), write);
+    }
+
+    /**
+     * @param answer is given, on any thread, the members that have changed of neighborhoods that the client subscribes
+     * to
+     */
+    public void report(String client, FieldReport report, Consumer<Members> answer) {
+        runtime.loop().execute(() -> {
+            backlogs.put(client, new Backlog(report.getBacklog(), runtime.now()));
+            table.ofClient(client).stream()
+                    .map(Subscription::neighborhood)
+                    .filter(NeighborhoodId::hasMembers)
+                    .distinct()
+                    .forEach(neighborhood -> {
+                        String digest = report.getDigests().get(neighborhood.value());
+                        statuses.of(neighborhood)
+                                .filter(status -> digest != null)
+                                .ifPresent(status -> members()
+                                        .ask(new MemberReader.Question(
+                                                status, Objects.requireNonNull(digest), answer)));
+                    });
+        });
+    }
+
+    private MemberReader members() {
+        if (members == null) {
+            members = new MemberReader(runtime, generations);
+            runtime.follow(members.follower());
+        }
+        return members;
+    }
+}

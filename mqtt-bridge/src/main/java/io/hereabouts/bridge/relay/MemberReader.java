@@ -1,0 +1,117 @@
+package io.hereabouts.bridge.relay;
+
+import io.hereabouts.bridge.neighborhood.MembershipCache;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.avro.Members;
+import io.hereabouts.schemas.avro.NeighborhoodStatus;
+import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.SliceIds;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * Answers field edges' questions for the members of neighborhoods, from the Kafka topic {@code filters} as far as it
+ * was written when they asked. Has a thread of its own, which only {@link #ask} may be called beside.
+ */
+final class MemberReader {
+    /** What is kept of a neighborhood, and what the overlay carries, must fit a small machine. */
+    private static final int MAX_BYTES = 4 << 20;
+
+    private static final long FOLLOW_MILLIS = 60_000;
+    private static final long IDLE_MILLIS = 100;
+
+    /** @param digest of what the field edge has */
+    record Question(NeighborhoodStatus status, String digest, Consumer<Members> answer) {
+        NeighborhoodId neighborhood() {
+            return NeighborhoodId.of(status.getNeighborhood());
+        }
+    }
+
+    private record Packed(int count, ByteBuffer ids, String digest) {}
+
+    private final EdgeRuntime runtime;
+    private final TopicReader reader;
+    private final MembershipCache cache;
+    private final BlockingQueue<Question> asked = new LinkedBlockingQueue<>(100_000);
+    private final List<Question> open = new ArrayList<>();
+    private final Map<NeighborhoodId, Long> askedAt = new HashMap<>();
+    private final Map<NeighborhoodId, Packed> packed = new HashMap<>();
+
+    MemberReader(EdgeRuntime runtime, Supplier<Generations> generations) {
+        this.runtime = runtime;
+        this.reader = TopicReader.open(runtime.config().kafka().committedConsumer(runtime.clientId("members")));
+        this.cache = new MembershipCache(reader, runtime.config().topics(), generations, /* reportsEntries= */ false);
+    }
+
+    TopicFollower follower() {
+        return new TopicFollower(reader, this::poll);
+    }
+
+    /** It is answered only if the members differ, and not at all if too many wait: field edges ask again. */
+    void ask(Question question) {
+        var unused = asked.offer(question);
+    }
+
+    private void poll() throws InterruptedException {
+        if (open.isEmpty()) {
+            Optional.ofNullable(asked.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS)).ifPresent(open::add);
+            asked.drainTo(open);
+        }
+        long now = runtime.now();
+        open.forEach(question -> askedAt.put(question.neighborhood(), now));
+        askedAt.values().removeIf(at -> now - at > FOLLOW_MILLIS);
+        packed.keySet().retainAll(askedAt.keySet());
+        cache.follow(askedAt.keySet());
+        if (!open.isEmpty()) {
+            reader.readToEnd(this::apply);
+            open.forEach(this::answer);
+            open.clear();
+        }
+    }
+
+    private void apply(ConsumerRecord<byte[], byte[]> record) {
+        cache.apply(record).ifPresent(change -> packed.remove(change.neighborhood()));
+    }
+
+    private void answer(Question question) {
+        Packed members = packed.computeIfAbsent(question.neighborhood(), this::pack);
+        NeighborhoodStatus status = NeighborhoodStatus.newBuilder(question.status())
+                .setEntityCount(members.count)
+                .build();
+        // not of the world version, which may differ between the edges that two gateways ask
+        String digest = NeighborhoodId.ofCanonical(
+                        members.digest + status.getMissing() + status.getFailure() + status.getWarning())
+                .value();
+        if (!digest.equals(question.digest())) {
+            question.answer()
+                    .accept(new Members(
+                            digest,
+                            ByteBuffer.wrap(Framing.encode(status)),
+                            members.ids.remaining() > MAX_BYTES ? null : members.ids));
+        }
+    }
+
+    private Packed pack(NeighborhoodId neighborhood) {
+        Set<String> ids = new TreeSet<>(cache.of(neighborhood));
+        return new Packed(
+                ids.size(),
+                ByteBuffer.wrap(SliceIds.encode(ids)),
+                NeighborhoodId.ofCanonical(String.join("\0", ids)).value());
+    }
+}

@@ -1,0 +1,111 @@
+package io.hereabouts.bridge.relay;
+
+import io.hereabouts.schemas.avro.UploadWatermark;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.record.Framing;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deduplicates what field edges upload. They send the publications of an epoch in order, and again from the first that
+ * was not acknowledged, so a watermark for each epoch is enough. It is stored in the Kafka topic {@code sessions} every
+ * second, where all edges read it. Each user has watermarks of its own, so none can suppress another's publications.
+ * Thread-safe.
+ */
+final class Uploads {
+    private static final Duration IN_MEMORY = Duration.ofHours(1);
+    private static final Duration IN_KAFKA = Duration.ofDays(30);
+
+    /** The writes of one epoch, up to the first that fails. */
+    static final class Chain {
+        private long accepted;
+        private long written;
+        private long usedAt;
+        private boolean failed;
+
+        /** Completes when Kafka has all up to {@link #accepted}. */
+        private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+
+        /** The writes beyond {@link #written}; the chain after a failure reuses those that succeed. */
+        private final Map<Long, CompletableFuture<Void>> writes;
+
+        private Chain(long written, Map<Long, CompletableFuture<Void>> writes) {
+            this.writes = writes;
+            this.accepted = written;
+            this.written = written;
+        }
+    }
+
+    private final SessionRegistry registry;
+    private final InstantSource clock;
+    private final Runnable duplicate;
+    private final Map<SessionKey, Chain> chains = new HashMap<>();
+
+    /** @param duplicate counts one */
+    Uploads(SessionRegistry registry, InstantSource clock, Runnable duplicate) {
+        this.registry = registry;
+        this.clock = clock;
+        this.duplicate = duplicate;
+    }
+
+    /**
+     * Writes a publication unless it is a duplicate; completes when Kafka has it and all before it. After a failure
+     * all fail that come later on the same connection, since the watermark would pass the one that is missing.
+     *
+     * @param ofConnection empty at first, and the same for all publications of a connection
+     */
+    synchronized CompletableFuture<Void> write(
+            Map<SessionKey, Chain> ofConnection,
+            SessionKey epoch,
+            long sequence,
+            Supplier<CompletableFuture<Void>> write) {
+        Chain before = ofConnection.get(epoch);
+        if (before != null && before.failed) {
+            return before.last;
+        }
+        Chain chain = chains.computeIfAbsent(epoch, none -> new Chain(0, new HashMap<>()));
+        ofConnection.put(epoch, chain);
+        chain.usedAt = clock.millis();
+        if (sequence <= Math.max(chain.accepted, registry.uploaded(epoch))) {
+            duplicate.run();
+            return chain.last;
+        }
+        CompletableFuture<Void> earlier = chain.writes.get(sequence);
+        CompletableFuture<Void> written = earlier == null || earlier.isCompletedExceptionally() ? write.get() : earlier;
+        chain.writes.put(sequence, written);
+        chain.accepted = sequence;
+        chain.last = chain.last
+                .thenCompose(done -> written)
+                .whenComplete((done, failure) -> finished(epoch, chain, sequence, failure == null));
+        return chain.last;
+    }
+
+    private synchronized void finished(SessionKey epoch, Chain chain, long sequence, boolean success) {
+        if (success) {
+            chain.written = sequence;
+            chain.writes.remove(sequence);
+        } else if (!chain.failed) {
+            chain.failed = true;
+            chains.put(epoch, new Chain(chain.written, chain.writes));
+        }
+    }
+
+    /** Stores the watermarks that Kafka does not have, and deletes old ones by a null value. */
+    synchronized void store(BiConsumer<SessionKey, byte @Nullable []> store) {
+        long now = clock.millis();
+        chains.forEach((epoch, chain) -> {
+            if (chain.written > registry.uploaded(epoch)) {
+                store.accept(epoch, Framing.encode(new UploadWatermark(chain.written)));
+            }
+        });
+        chains.values().removeIf(chain -> chain.last.isDone() && now - chain.usedAt > IN_MEMORY.toMillis());
+        registry.uploadsBefore(now - IN_KAFKA.toMillis()).forEach(epoch -> store.accept(epoch, null));
+    }
+}

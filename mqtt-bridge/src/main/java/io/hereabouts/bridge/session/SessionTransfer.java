@@ -1,0 +1,130 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.delivery.StoredOutbox;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionCodec;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.record.Framing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves sessions between edges that share no {@link SessionStore}, as field edges do. It writes what the other edge
+ * would have written to a common one, and {@link HandOver} does the rest. Wills do not move. Owned by the edge's
+ * thread.
+ */
+public final class SessionTransfer {
+    /** The ids of the claims that stand for another edge. */
+    static final String OFFERED = "offered";
+
+    private static final String TAKEN = "taken";
+
+    /**
+     * A session that outlives its connection.
+     *
+     * @param user null if anybody may take the client id
+     * @param cursor its queue is a place in the deliveries, and lists no copies; see {@link StoredOutbox#toResume}
+     */
+    public record Snapshot(@Nullable String user, SessionCursor cursor, List<Subscription> subscriptions) {}
+
+    /** Notified on the edge's thread. */
+    public interface Listener {
+        /** A client has been authenticated; this is the time to {@link #offer} its session. */
+        void connecting(ClientConnection.Request request);
+
+        /** Something of the client's session has been stored. */
+        void changed(String client);
+    }
+
+    final List<Listener> listeners = new ArrayList<>();
+    private final EdgeContext edge;
+    private final SessionCoordinator sessions;
+    private final Sessions.Features features;
+
+    SessionTransfer(EdgeContext edge, SessionCoordinator sessions, Sessions.Features features) {
+        this.edge = edge;
+        this.sessions = sessions;
+        this.features = features;
+    }
+
+    public void addListener(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /** The client ids that this edge has claimed; a copy. */
+    public List<String> clients() {
+        return List.copyOf(sessions.claims.keySet());
+    }
+
+    /** Whether the client's session is on its way to or from this edge. */
+    public boolean isMoving(String client) {
+        OwnClaim own = sessions.claims.get(client);
+        return own != null && own.phase != OwnClaim.Phase.OWNED;
+    }
+
+    /** The client's session as it is now; empty if it has none here that outlives its connection. */
+    public Optional<Snapshot> export(String client) {
+        OwnClaim own = sessions.claims.get(client);
+        Session session = own == null ? null : own.session;
+        if (own == null || session == null || !session.isPersistent()) {
+            return Optional.empty();
+        }
+        SubscriptionTable table = features.subscriptions().table();
+        StoredQueue queue =
+                StoredOutbox.toResume(session.outbox, features.deliveries().position());
+        return Optional.of(new Snapshot(
+                own.claim.getUser(), SessionEncoder.cursor(own, session, queue, table), table.ofClient(client)));
+    }
+
+    /** Makes it the session that the client resumes. That waits some seconds for {@link #release}. */
+    public void offer(String client, EdgeId from, Snapshot session) {
+        edge.registry().find(client, OFFERED).ifPresent(before -> before.keys().forEach(sessions.writer::delete));
+        put(
+                client,
+                OFFERED,
+                SessionKey.CLAIM,
+                Framing.encode(new SessionClaim(from.value(), session.user(), false, null)));
+        session.subscriptions()
+                .forEach(each -> put(client, OFFERED, SubscriptionCodec.part(each), SubscriptionCodec.encode(each)));
+        put(client, OFFERED, SessionKey.CURSOR, Framing.encode(session.cursor()));
+    }
+
+    /** Sets the last cursor of a session that was offered. */
+    public void release(String client, SessionCursor cursor) {
+        put(
+                client,
+                OFFERED,
+                SessionKey.CURSOR,
+                Framing.encode(
+                        SessionCursor.newBuilder(cursor).setReleased(true).build()));
+    }
+
+    /**
+     * Another edge has the client id: ends its connection and forgets its session, if there is one.
+     *
+     * @param resumed false if the session ends
+     */
+    public void evict(String client, EdgeId to, boolean resumed) {
+        List<String> claims = new ArrayList<>();
+        edge.registry().records(client).forEach(each -> claims.add(each.id()));
+        if (claims.isEmpty()) {
+            return;
+        }
+        claims.add(TAKEN);
+        put(client, TAKEN, SessionKey.CLAIM, Framing.encode(new SessionClaim(to.value(), null, !resumed, null)));
+        sessions.writer.afterCommit(() -> claims.stream()
+                .flatMap(id -> edge.registry().find(client, id).stream())
+                .forEach(claim -> claim.keys().forEach(sessions.writer::delete)));
+    }
+
+    private void put(String client, String claim, String part, byte[] value) {
+        sessions.writer.put(new SessionKey(client, claim, part), value);
+    }
+}

@@ -1,0 +1,78 @@
+package io.hereabouts.bridge.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.SessionRegistry;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Test;
+
+class UploadsTest {
+    private static final SessionKey EPOCH = SessionKey.upload("fleet", 7);
+
+    private final SessionRegistry registry = new SessionRegistry();
+    private final Uploads uploads = new Uploads(registry, InstantSource.fixed(Instant.EPOCH), () -> {});
+    private final List<CompletableFuture<Void>> writes = new ArrayList<>();
+
+    private CompletableFuture<Void> upload(
+            Uploads at, Map<SessionKey, Uploads.Chain> connection, SessionKey epoch, long sequence) {
+        return at.write(connection, epoch, sequence, () -> {
+            writes.add(new CompletableFuture<>());
+            return writes.get(writes.size() - 1);
+        });
+    }
+
+    @Test
+    void shouldAcknowledgeADuplicateWhenTheFirstIsWritten() {
+        var unused = upload(uploads, new HashMap<>(), EPOCH, 1);
+
+        CompletableFuture<Void> duplicate = upload(uploads, new HashMap<>(), EPOCH, 1);
+
+        assertThat(duplicate).isNotDone();
+        assertThat(writes).singleElement().satisfies(write -> write.complete(null));
+        assertThat(duplicate).isCompleted();
+    }
+
+    @Test
+    void shouldNotLetTheWatermarkPassAWriteThatFailed() {
+        Map<SessionKey, Uploads.Chain> first = new HashMap<>();
+        List<CompletableFuture<Void>> acks = LongStream.rangeClosed(1, 3)
+                .mapToObj(sequence -> upload(uploads, first, EPOCH, sequence))
+                .toList();
+        writes.get(2).complete(null);
+        writes.get(0).complete(null);
+        writes.get(1).completeExceptionally(new TimeoutException());
+        assertThat(acks.get(2)).isCompletedExceptionally();
+        assertThat(upload(uploads, first, EPOCH, 4)).isCompletedExceptionally();
+        writes.clear();
+
+        Map<SessionKey, Uploads.Chain> second = new HashMap<>();
+        assertThat(upload(uploads, second, EPOCH, 1)).isCompleted();
+        assertThat(upload(uploads, second, EPOCH, 2)).isNotDone();
+        assertThat(upload(uploads, second, EPOCH, 3)).isNotDone();
+        assertThat(writes).as("only the one that failed").hasSize(1);
+    }
+
+    @Test
+    void shouldShareWatermarksWithOtherEdgesButNotWithOtherUsers() {
+        var unused = upload(uploads, new HashMap<>(), EPOCH, 5);
+        writes.get(0).complete(null);
+        uploads.store((key, value) -> registry.apply(new ConsumerRecord<>("sessions", 0, 0, key.bytes(), value)));
+        Uploads other = new Uploads(registry, InstantSource.system(), () -> {});
+
+        assertThat(upload(other, new HashMap<>(), EPOCH, 5)).isCompleted();
+        assertThat(upload(other, new HashMap<>(), SessionKey.upload("intruder", 7), 5))
+                .isNotDone();
+        other.store((key, value) -> registry.apply(new ConsumerRecord<>("sessions", 0, 0, key.bytes(), value)));
+        assertThat(registry.uploaded(EPOCH)).as("after 30 days").isZero();
+    }
+}

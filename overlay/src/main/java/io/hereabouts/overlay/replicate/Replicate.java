@@ -1,0 +1,359 @@
+package io.hereabouts.overlay.replicate;
+
+import io.hereabouts.overlay.Codec;
+import io.hereabouts.overlay.Entry;
+import io.hereabouts.overlay.Filter;
+import io.hereabouts.overlay.Message;
+import io.hereabouts.overlay.Protocol;
+import io.hereabouts.overlay.VersionVector;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies every entry to every edge of a group (anti-entropy by version vectors: Petersen et al., Flexible update
+ * propagation for weakly consistent replication, 1997).
+ *
+ * <p>Each edge announces what it has. One that still lacks some of that a second later opens a link. Both ends send
+ * what the other lacks, and new entries as they come. An entry is taken only if it is the next of its run, so edges
+ * that are linked long enough, even if never all at once, get each entry once and in its origin's order. A link that
+ * brings only duplicates is closed. Subscribers are state in the journal.
+ */
+public final class Replicate implements Protocol {
+    private static final String SUBSCRIBER = "subscriber/";
+    private static final long PERIOD_MILLIS = 1_000;
+    private static final long SILENCE_MILLIS = 5 * PERIOD_MILLIS;
+    private static final int MAX_OPENED = 3;
+    private static final int SAMPLE_RUNS = 4;
+    private static final int DUPLICATES_TO_CLOSE = 8;
+
+    /** Leaves space for the journals that 64 edges have had. */
+    private static final int MAX_RUNS = 4_096;
+
+    /** About what an item takes besides name and body. */
+    private static final int ITEM_BYTES = 20;
+
+    private static final class Neighbor {
+        long heardAt;
+        long retryAt;
+
+        /** What is compared with the journal when its time has come. */
+        Message.@Nullable Announce announced;
+
+        long compareAt;
+    }
+
+    private static final class Link {
+        final boolean openedHere;
+        final long since;
+
+        /** What the peer has, or is being sent; null until it has said so. */
+        @Nullable
+        VersionVector theirs;
+
+        boolean peerIsFull;
+        boolean saidFull;
+        boolean sending;
+
+        /** When the peer last sent entries, or was asked for them. */
+        long activeAt;
+
+        /** Entries in a row that were not new. */
+        int duplicates;
+
+        Link(boolean openedHere, long since) {
+            this.openedHere = openedHere;
+            this.since = since;
+            this.activeAt = since;
+        }
+    }
+
+    private final Journal journal;
+    private final Network network;
+    private final Host host;
+    private final RandomGenerator random;
+    private final int batchBytes;
+    private final Map<String, Neighbor> neighbors = new LinkedHashMap<>();
+    private final Map<String, Link> links = new LinkedHashMap<>();
+    private boolean started;
+    private long now;
+    private long announceAt;
+    private long openAt;
+    private int lastSampled = -1;
+
+    /** @param batchBytes after so many no further entry is added to a message */
+    public Replicate(Journal journal, Network network, Host host, RandomGenerator random, int batchBytes) {
+        this.journal = journal;
+        this.network = network;
+        this.host = host;
+        this.random = random;
+        this.batchBytes = batchBytes;
+    }
+
+    /** The key of the state that has the filters of a subscriber. */
+    public static String keyOf(String subscriber) {
+        return SUBSCRIBER + subscriber;
+    }
+
+    @Override
+    public void tick(long time) {
+        now = time;
+        if (!started) {
+            started = true;
+            announceAt = now;
+            openAt = now;
+            journal.states(SUBSCRIBER).forEach(this::notifyHost);
+        }
+        if (now >= announceAt) {
+            announceAt = now + PERIOD_MILLIS + random.nextLong(-PERIOD_MILLIS / 10, PERIOD_MILLIS / 10);
+            announce();
+        }
+        neighbors.values().removeIf(neighbor -> now - neighbor.heardAt > SILENCE_MILLIS);
+        links.keySet().retainAll(neighbors.keySet());
+        neighbors.forEach(this::compare);
+        links.forEach((peer, link) -> {
+            if (link.saidFull != journal.isFull()) {
+                sendOpen(peer, link, /* answer= */ true);
+            }
+        });
+    }
+
+    private void announce() {
+        VersionVector versions = journal.versions();
+        VersionVector sample = new VersionVector();
+        for (int i = 0; i < Math.min(SAMPLE_RUNS, versions.runs().size()); i++) {
+            lastSampled = Objects.requireNonNullElse(
+                    versions.runs().higher(lastSampled), versions.runs().first());
+            sample.advance(lastSampled, versions.get(lastSampled));
+        }
+        network.broadcast(new Message.Announce(versions.total(), sample));
+    }
+
+    /** An edge without links opens one in any case, so that its next entry need not wait for an announcement. */
+    private void compare(String peer, Neighbor neighbor) {
+        Message.Announce announced = neighbor.announced;
+        if (announced == null || (now < neighbor.compareAt && !links.isEmpty())) {
+            return;
+        }
+        neighbor.announced = null;
+        VersionVector mine = journal.versions();
+        boolean isWanted = links.isEmpty() || announced.total() > mine.total() || !mine.covers(announced.sample());
+        Link present = links.get(peer);
+        if (isWanted && present != null && now - present.activeAt > SILENCE_MILLIS) {
+            // its other end may have given it up
+            sendOpen(peer, present, /* answer= */ false);
+        } else if (isWanted && present == null && now >= Math.max(openAt, neighbor.retryAt) && makeSpace()) {
+            openAt = now + PERIOD_MILLIS;
+            Link link = new Link(true, now);
+            links.put(peer, link);
+            sendOpen(peer, link, /* answer= */ false);
+        }
+    }
+
+    /** Closes the oldest link that this edge has opened if it has as many as it may; false if that is too young. */
+    private boolean makeSpace() {
+        List<Map.Entry<String, Link>> opened = links.entrySet().stream()
+                .filter(each -> each.getValue().openedHere)
+                .toList();
+        if (opened.size() < MAX_OPENED) {
+            return true;
+        }
+        boolean isOld = now - opened.get(0).getValue().since > SILENCE_MILLIS;
+        if (isOld) {
+            close(opened.get(0).getKey());
+        }
+        return isOld;
+    }
+
+    private void sendOpen(String peer, Link link, boolean answer) {
+        link.activeAt = now;
+        link.saidFull = journal.isFull();
+        network.send(peer, new Message.Open(journal.versions().copy(), link.saidFull, answer));
+    }
+
+    private void close(String peer) {
+        links.remove(peer);
+        network.send(peer, new Message.Close());
+    }
+
+    @Override
+    public void received(String peer, Message message) {
+        Neighbor neighbor = neighbors.computeIfAbsent(peer, none -> new Neighbor());
+        neighbor.heardAt = now;
+        if (message instanceof Message.Announce announced && neighbor.announced == null) {
+            neighbor.announced = announced;
+            neighbor.compareAt = now + PERIOD_MILLIS;
+        } else if (message instanceof Message.Open open) {
+            opened(peer, open);
+        } else if (message instanceof Message.Entries entries) {
+            take(peer, entries);
+        } else if (message instanceof Message.Close) {
+            links.remove(peer);
+        }
+    }
+
+    private void opened(String peer, Message.Open open) {
+        if (open.answer() && !links.containsKey(peer)) {
+            close(peer);
+            return;
+        }
+        Link link = links.computeIfAbsent(peer, none -> new Link(false, now));
+        link.theirs = open.versions().copy();
+        link.peerIsFull = open.full();
+        if (!open.answer()) {
+            sendOpen(peer, link, /* answer= */ true);
+        }
+        send(peer, link);
+    }
+
+    private void take(String peer, Message.Entries entries) {
+        Link link = links.get(peer);
+        boolean missed = false;
+        long before = journal.versions().total();
+        for (Message.Item item : entries.items()) {
+            Entry entry = item.entry();
+            boolean isNew = entry.counter() > journal.versions().get(entry.run());
+            missed |= isNew && !take(item);
+            if (link != null && link.theirs != null) {
+                link.theirs.advance(entry.run(), entry.counter());
+                link.duplicates = isNew ? 0 : link.duplicates + 1;
+            }
+        }
+        if (entries.more() && journal.versions().total() > before) {
+            // a second link would only bring the same backlog
+            openAt = now + PERIOD_MILLIS;
+        }
+        if (link == null || link.duplicates >= DUPLICATES_TO_CLOSE || (missed && !journal.isFull())) {
+            close(peer);
+        } else if (missed && !link.saidFull) {
+            // the peer takes what it has sent for received
+            sendOpen(peer, link, /* answer= */ true);
+        } else {
+            link.activeAt = now;
+        }
+        links.forEach(this::send);
+    }
+
+    private boolean take(Message.Item item) {
+        Entry entry = item.entry();
+        Set<Integer> runs = journal.versions().runs();
+        long have = journal.versions().get(entry.run());
+        if (item.previous() > have || (runs.size() >= MAX_RUNS && !runs.contains(entry.run()))) {
+            return false;
+        }
+        boolean isGone = entry.name().isEmpty();
+        if (isGone) {
+            journal.skip(entry.run(), entry.counter());
+        } else if ((journal.isFull() && Entry.isUploaded(entry.run())) || !journal.append(entry)) {
+            return false;
+        }
+        long lost = Math.min(item.deleted(), entry.counter() - (isGone ? 0 : 1)) - have;
+        if (lost > 0) {
+            host.lost(lost);
+        }
+        if (entry.holdsState() && entry.name().startsWith(SUBSCRIBER) && entry.equals(journal.state(entry.name()))) {
+            notifyHost(entry);
+        }
+        return true;
+    }
+
+    private void notifyHost(Entry state) {
+        Set<Filter> filters;
+        try {
+            filters = state.body().length == 0
+                    ? Set.of()
+                    : new LinkedHashSet<>(List.of(Codec.decode(state.body(), Filter[].class)));
+        } catch (IllegalArgumentException e) {
+            host.lost(1);
+            return;
+        }
+        host.subscribedElsewhere(state.name().substring(SUBSCRIBER.length()), filters);
+    }
+
+    /** One message is under way at a time, so entries are batched when they come faster than the link takes them. */
+    private void send(String peer, Link link) {
+        VersionVector theirs = link.theirs;
+        if (theirs == null || link.sending) {
+            return;
+        }
+        List<Message.Item> items = new ArrayList<>();
+        Queue<Journal.Stored> heads = new PriorityQueue<>(Comparator.comparingLong(Journal.Stored::offset));
+        for (int run : journal.versions().runs()) {
+            if (!link.peerIsFull || !Entry.isUploaded(run)) {
+                addHead(run, theirs.get(run), heads);
+            }
+        }
+        for (int bytes = 0; bytes < batchBytes && !heads.isEmpty(); ) {
+            Entry entry = heads.remove().entry();
+            long previous = theirs.get(entry.run());
+            items.add(new Message.Item(
+                    previous,
+                    entry.counter() == previous + 1 && !entry.name().isEmpty() ? 0 : journal.deletedUpTo(entry.run()),
+                    entry));
+            bytes += ITEM_BYTES + entry.name().length() + entry.body().length;
+            theirs.advance(entry.run(), entry.counter());
+            addHead(entry.run(), entry.counter(), heads);
+        }
+        if (!items.isEmpty()) {
+            link.sending = true;
+            network.send(peer, new Message.Entries(items, !heads.isEmpty()));
+        }
+    }
+
+    private void addHead(int run, long after, Queue<Journal.Stored> heads) {
+        long highest = journal.versions().get(run);
+        if (highest > after) {
+            Journal.Stored next = journal.next(run, after);
+            heads.add(next == null ? new Journal.Stored(0, new Entry(run, highest, "", 0, new byte[0])) : next);
+        }
+    }
+
+    @Override
+    public void confirmed(String peer, Message message) {
+        Link link = links.get(peer);
+        if (link != null && message instanceof Message.Entries) {
+            link.sending = false;
+            send(peer, link);
+        }
+    }
+
+    @Override
+    public void linkDown(String peer, List<Message> unconfirmed) {
+        links.remove(peer);
+        Neighbor neighbor = neighbors.get(peer);
+        if (neighbor != null) {
+            // others get their turn if it can be heard but not reached
+            neighbor.retryAt = now + 2 * PERIOD_MILLIS;
+        }
+    }
+
+    @Override
+    public void appended(Entry entry) {
+        links.forEach(this::send);
+    }
+
+    @Override
+    public void subscribe(String subscriber, Set<Filter> filters) {
+        journal.put(keyOf(subscriber), filters.isEmpty() ? new byte[0] : Codec.encode(filters));
+        links.forEach(this::send);
+    }
+
+    @Override
+    public Set<String> links() {
+        return links.entrySet().stream()
+                .filter(link -> link.getValue().theirs != null)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

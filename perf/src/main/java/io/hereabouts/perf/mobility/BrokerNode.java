@@ -1,0 +1,134 @@
+package io.hereabouts.perf.mobility;
+
+import io.hereabouts.overlay.Codec;
+import io.hereabouts.overlay.Entry;
+import io.hereabouts.overlay.Filter;
+import io.hereabouts.overlay.Message;
+import io.hereabouts.overlay.Protocol;
+import io.hereabouts.overlay.VersionVector;
+import io.hereabouts.overlay.mft.Mft;
+import io.hereabouts.overlay.replicate.MemoryJournal;
+import io.hereabouts.overlay.replicate.Replicate;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * A broker that runs the {@link Protocol} of a field edge; a frame is as long as its {@link Codec} makes the message.
+ * With {@code replicate} it serves its subscribers from its journal, as an edge's outboxes do.
+ */
+final class BrokerNode extends Station implements Protocol.Network, Protocol.Host {
+    private static final double TICK_SECONDS = 0.1;
+
+    /** Four publications. */
+    private static final int BATCH_BYTES = 400;
+
+    /** @param delivered what the subscriber has had; for an MQTT client, edges keep that in the journal instead */
+    record Connect(List<Filter> filters, VersionVector delivered) {}
+
+    private static final class Session {
+        final Connect connect;
+        int next;
+        boolean sending;
+
+        Session(Connect connect) {
+            this.connect = connect;
+        }
+    }
+
+    private final boolean replicates;
+    private final MemoryJournal journal;
+    private final Protocol protocol;
+    private final Map<Integer, Session> sessions = new TreeMap<>();
+
+    BrokerNode(int number, Simulation simulation, Simulation.Routing routing) {
+        super(number, simulation);
+        Random random = simulation.schedule.random;
+        this.replicates = routing == Simulation.Routing.REPLICATE;
+        this.journal = new MemoryJournal(random.nextInt(Integer.MAX_VALUE) & ~1);
+        this.protocol = replicates
+                ? new Replicate(journal, this, this, random, BATCH_BYTES)
+                : new Mft(String.valueOf(number), 0, this, this, random);
+        // so that their periods are not in step
+        simulation.schedule.after(random.nextDouble(1), () -> {
+            tick();
+            simulation.schedule.every(TICK_SECONDS, this::tick);
+        });
+    }
+
+    private void tick() {
+        protocol.tick(Math.round(simulation.schedule.now() * 1_000));
+    }
+
+    @Override
+    void received(int from, Object message, double milliwatts) {
+        if (message instanceof Connect connect) {
+            sessions.put(from, new Session(connect));
+            protocol.subscribe(String.valueOf(from), new LinkedHashSet<>(connect.filters));
+        } else if (replicates && message instanceof Message.Pub pub) {
+            protocol.appended(
+                    journal.publish(pub.publication().name(), pub.publication().body()));
+        } else {
+            protocol.received(String.valueOf(from), (Message) message);
+        }
+        sessions.forEach(this::serve);
+    }
+
+    private void serve(int subscriber, Session session) {
+        List<Entry> publications = journal.publications();
+        while (!session.sending && session.next < publications.size()) {
+            Entry entry = publications.get(session.next++);
+            session.sending = entry.counter() > session.connect.delivered.get(entry.run())
+                    && Filter.anyMatches(session.connect.filters, entry);
+            if (session.sending) {
+                send(String.valueOf(subscriber), new Message.Pub(entry));
+            }
+        }
+    }
+
+    @Override
+    void confirmed(int to, Object message) {
+        Session session = sessions.get(to);
+        if (session == null) {
+            protocol.confirmed(String.valueOf(to), (Message) message);
+        } else {
+            session.sending = false;
+            serve(to, session);
+        }
+    }
+
+    @Override
+    void failed(int to, List<Object> unconfirmed) {
+        sessions.remove(to);
+        protocol.linkDown(
+                String.valueOf(to),
+                unconfirmed.stream().map(Message.class::cast).toList());
+        if (simulation.station(to) instanceof ClientNode client) {
+            client.dropped(number);
+        }
+    }
+
+    @Override
+    public void broadcast(Message message) {
+        broadcast(message, Codec.encode(message).length);
+    }
+
+    @Override
+    public void send(String peer, Message message) {
+        send(Integer.parseInt(peer), message, Codec.encode(message).length);
+    }
+
+    @Override
+    public void deliver(String subscriber, Entry publication, boolean replayed) {
+        throw new IllegalStateException("subscribers are nodes of their own");
+    }
+
+    @Override
+    public void subscribedElsewhere(String subscriber, Set<Filter> filters) {}
+
+    @Override
+    public void lost(long entries) {}
+}

@@ -1,0 +1,133 @@
+package io.hereabouts.perf.mobility;
+
+import io.hereabouts.overlay.Codec;
+import io.hereabouts.overlay.Entry;
+import io.hereabouts.overlay.Filter;
+import io.hereabouts.overlay.Message;
+import io.hereabouts.overlay.VersionVector;
+import io.hereabouts.overlay.mft.MftSubscriber;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/**
+ * A publisher or a subscriber. It attaches to a broker that it hears, and stays until that is silent or a frame between
+ * them fails. A publisher keeps each publication until a broker has confirmed it.
+ */
+final class ClientNode extends Station {
+    private static final int NONE = -1;
+    private static final double SILENCE_SECONDS = 3;
+
+    /** After so long it notices that its broker has given it up, and takes a broker that it hears only weakly. */
+    private static final double NOTICE_SECONDS = 1;
+
+    private static final double STRONG = Channel.milliwatts(-88);
+
+    private final boolean replicates;
+    private final boolean subscribes;
+    private final List<Filter> filters;
+    private final MftSubscriber subscriber;
+    private final VersionVector delivered = new VersionVector();
+    private final Deque<Entry> unconfirmed = new ArrayDeque<>();
+    private int broker = NONE;
+    private int attachments;
+    private double heardAt;
+    private boolean sending;
+
+    ClientNode(int number, Simulation simulation, Simulation.Routing routing) {
+        super(number, simulation);
+        this.replicates = routing == Simulation.Routing.REPLICATE;
+        this.subscribes = simulation.setup.subscribers().anyMatch(each -> each == number);
+        this.filters = simulation.setup.topicsOf(number).stream()
+                .map(topic -> Filter.of("t" + topic, ""))
+                .toList();
+        this.subscriber = new MftSubscriber(String.valueOf(number), new LinkedHashSet<>(filters));
+    }
+
+    @Override
+    void received(int from, Object message, double milliwatts) {
+        double silence = simulation.schedule.now() - heardAt;
+        boolean seeks = broker == NONE ? milliwatts >= STRONG || silence > NOTICE_SECONDS : silence > SILENCE_SECONDS;
+        if (seeks && from != broker && (message instanceof Message.Heartbeat || message instanceof Message.Announce)) {
+            attach(from);
+        }
+        heardAt = from == broker ? simulation.schedule.now() : heardAt;
+        Entry publication = message instanceof Message.Pub pub
+                ? pub.publication()
+                : message instanceof Message.Rep rep ? rep.publication() : null;
+        if (publication != null) {
+            delivered.advance(publication.run(), publication.counter());
+            simulation.delivered(number, ByteBuffer.wrap(publication.body()).getInt());
+        } else if (message instanceof Message.Filters held && from == broker) {
+            subscriber.repair(held).forEach(this::send);
+        }
+    }
+
+    private void attach(int to) {
+        broker = to;
+        attachments++;
+        if (subscribes) {
+            send(replicates ? new BrokerNode.Connect(filters, delivered.copy()) : subscriber.attach());
+        }
+        sendNext();
+    }
+
+    @Override
+    void publish(int publication) {
+        unconfirmed.add(new Entry(
+                2 * number,
+                publication + 1L,
+                "t" + simulation.topicOf(publication),
+                0,
+                ByteBuffer.allocate(Setup.PAYLOAD_BYTES).putInt(publication).array()));
+        sendNext();
+    }
+
+    private void sendNext() {
+        if (!sending && broker != NONE && !unconfirmed.isEmpty()) {
+            sending = true;
+            send(new Message.Pub(unconfirmed.element()));
+        }
+    }
+
+    private void send(Object message) {
+        send(broker, message, Codec.encode(message).length);
+    }
+
+    @Override
+    void confirmed(int to, Object message) {
+        if (message instanceof Message.Pub) {
+            sending = false;
+            unconfirmed.remove();
+            sendNext();
+        } else if (!(message instanceof Message.Mig)) {
+            simulation.subscribed(number);
+        }
+    }
+
+    @Override
+    void failed(int to, List<Object> lost) {
+        sending = false;
+        detach(to);
+        sendNext();
+    }
+
+    /** The broker has given it up, as when an MQTT connection breaks. */
+    void dropped(int by) {
+        int attachment = attachments;
+        simulation.schedule.after(NOTICE_SECONDS, () -> {
+            if (attachment == attachments) {
+                detach(by);
+            }
+        });
+    }
+
+    private void detach(int from) {
+        if (from == broker) {
+            broker = NONE;
+            heardAt = simulation.schedule.now();
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.hereabouts.perf.mobility;
+
+import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.perf.harness.Graph;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.Range;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.mobility.Simulation.Outcome;
+import io.hereabouts.perf.mobility.Simulation.Routing;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.LongStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Simulates the scenarios of the MFT-PubSub paper with the two protocols of field edges, and with AODV. The published
+ * values rest on details that the paper does not give, so they are printed for comparison, and nothing is tuned to
+ * them.
+ */
+@Command(
+        name = "mobility",
+        description = {
+            "Simulates moving brokers and clients on a radio, as the MFT-PubSub paper does.",
+            "Compares the protocols of field edges, replicate and mft, with AODV and with the published values."
+        })
+public final class MobilityBenchmark extends Benchmark {
+    private static final int SPEED = 8;
+    private static final int SWEPT_BROKERS = 16;
+    private static final List<Integer> SPEEDS = List.of(2, 4, 6, 8, 10);
+    private static final List<Double> PUBLISHED_BY_SPEED = List.of(.378, .434, .477, .455, .426);
+
+    /** @param published for each of {@link Setup#BROKERS}, from the authors' raw data */
+    private record Figure(
+            String name, String unit, ToDoubleFunction<Outcome> value, Map<Routing, List<Double>> published) {}
+
+    private static final Figure RATE = new Figure(
+            "delivered ÷ published",
+            "×",
+            Outcome::absolute,
+            Map.of(
+                    Routing.MFT,
+                    List.of(.980, .894, .743, .455, .180),
+                    Routing.AODV,
+                    List.of(.993, .847, .635, .340, .258)));
+    private static final List<Figure> FIGURES = List.of(
+            RATE,
+            new Figure(
+                    "delivered, paper's denominator",
+                    "×",
+                    Outcome::asInPaper,
+                    Map.of(Routing.MFT, List.of(1.0, .999, .955, .877, .630))),
+            new Figure("delivered within 10 s", "×", Outcome::soon, Map.of()),
+            new Figure(
+                    "median delay",
+                    "s",
+                    Outcome::medianDelay,
+                    Map.of(
+                            Routing.MFT,
+                            List.of(.015, .032, .070, 1.33, 3.25),
+                            Routing.AODV,
+                            List.of(.002, .099, .069, 5.4, 7.3))),
+            new Figure(
+                    "frames a node",
+                    "frames",
+                    Outcome::framesPerNode,
+                    Map.of(
+                            Routing.MFT,
+                            List.of(1373., 1397., 1451., 1315., 1145.),
+                            Routing.AODV,
+                            List.of(861., 27501., 23288., 19661., 13466.))),
+            new Figure("frames a delivery", "frames", Outcome::framesPerDelivery, Map.of()),
+            new Figure("bytes a delivery", "B", Outcome::bytesPerDelivery, Map.of()));
+
+    @Option(
+            names = "--brokers",
+            split = ",",
+            description = "the configurations; with 16 also all speeds, and a tenth of the traffic")
+    @Range(min = 2, max = 32)
+    private List<Integer> brokers = new ArrayList<>(Setup.BROKERS);
+
+    @Option(names = "--seeds", description = "runs of each")
+    @Range(max = 100)
+    private int seeds = 10;
+
+    private int outsideFilter;
+
+    @Override
+    protected Map<String, String> parameters() {
+        if (!Setup.BROKERS.containsAll(brokers)) {
+            throw new IllegalArgumentException(
+                    "--brokers is " + commaSeparated(brokers) + ", expected some of " + commaSeparated(Setup.BROKERS));
+        }
+        return Map.of();
+    }
+
+    @Override
+    protected void measure(Result.Builder result) {
+        List<Integer> sizes = brokers.stream().sorted().distinct().toList();
+        Map<Routing, List<Double>> rates = new EnumMap<>(Routing.class);
+        for (int size : sizes) {
+            Map<Routing, List<Outcome>> outcomes = simulate(new Setup(size, SPEED, 2));
+            for (Figure figure : FIGURES) {
+                report(result, "C" + size, figure, outcomes, routing -> Optional.ofNullable(
+                                figure.published.get(routing))
+                        .map(values -> values.get(Setup.BROKERS.indexOf(size))));
+            }
+            outcomes.forEach((routing, runs) -> rates.computeIfAbsent(routing, none -> new ArrayList<>())
+                    .add(Measurement.each("", "", runs, RATE.value).median()));
+        }
+        if (sizes.contains(SWEPT_BROKERS)) {
+            for (int speed : SPEEDS) {
+                report(
+                        result,
+                        "C16 at " + speed + " m/s",
+                        RATE,
+                        simulate(new Setup(SWEPT_BROKERS, speed, 2)),
+                        routing -> Optional.of(PUBLISHED_BY_SPEED.get(SPEEDS.indexOf(speed)))
+                                .filter(value -> routing == Routing.MFT));
+            }
+            Map<Routing, List<Outcome>> tenth = simulate(new Setup(SWEPT_BROKERS, SPEED, 20));
+            FIGURES.forEach(
+                    figure -> report(result, "C16, a tenth wanted", figure, tenth, routing -> Optional.empty()));
+        }
+        List<Double> x = sizes.stream().map(Integer::doubleValue).toList();
+        result.graph(new Graph(
+                        "rate",
+                        "Delivery rate at 8 m/s",
+                        "brokers",
+                        RATE.name,
+                        false,
+                        false,
+                        rates.entrySet().stream()
+                                .map(each -> new Graph.Line(name(each.getKey()), x, each.getValue()))
+                                .toList()))
+                .invariant("deliveries outside a filter", 0, outsideFilter)
+                .note("at 8 m/s unless a speed is named; 700 s, of which the last 200 are silent;"
+                        + " published values are means")
+                .note("frames include acknowledgements and retransmissions, which the paper's radio does not have")
+                .note("subscribers take part in the protocol: for mft they count their messages,"
+                        + " for replicate they keep their cursor");
+    }
+
+    private Map<Routing, List<Outcome>> simulate(Setup setup) {
+        Map<Routing, List<Outcome>> outcomes = new EnumMap<>(Routing.class);
+        for (Routing routing : Routing.values()) {
+            progress.line("C" + setup.brokers() + " at " + setup.speed() + " m/s, " + setup.topics() + " topics: "
+                    + name(routing));
+            List<Outcome> runs = LongStream.range(0, seeds)
+                    .parallel()
+                    .mapToObj(run -> Simulation.run(setup, routing, seed + run))
+                    .toList();
+            outsideFilter += runs.stream().mapToInt(Outcome::outsideFilter).sum();
+            outcomes.put(routing, runs);
+        }
+        return outcomes;
+    }
+
+    private static void report(
+            Result.Builder result,
+            String scenario,
+            Figure figure,
+            Map<Routing, List<Outcome>> outcomes,
+            Function<Routing, Optional<Double>> published) {
+        outcomes.forEach((routing, runs) -> {
+            String of = scenario + ", " + figure.name + ": " + name(routing);
+            result.figure(Measurement.each(of, figure.unit, runs, figure.value));
+            published
+                    .apply(routing)
+                    .ifPresent(value -> result.figure(Measurement.single(of + ", as published", figure.unit, value)));
+        });
+    }
+
+    private static String name(Routing routing) {
+        return routing == Routing.AODV ? routing.name() : routing.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,42 @@
+package io.hereabouts.perf.mobility;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * A scenario of the MFT-PubSub paper. Nodes are numbered: the brokers, as many subscribers, and two publishers.
+ *
+ * @param brokers 2, 4, 8, 16 or 32
+ * @param speed of all nodes, in m/s
+ * @param topics each publication is on one of so many; each subscriber takes two
+ */
+record Setup(int brokers, int speed, int topics) {
+    static final List<Integer> BROKERS = List.of(2, 4, 8, 16, 32);
+    static final int PUBLISHERS = 2;
+    static final int PAYLOAD_BYTES = 100;
+    static final double PUBLISHING_SECONDS = 500;
+    static final double SECONDS = 700;
+
+    private static final List<Integer> SIDES = List.of(35, 45, 60, 80, 110);
+
+    /** Of the square, in metres. */
+    double side() {
+        return SIDES.get(BROKERS.indexOf(brokers));
+    }
+
+    int nodes() {
+        return 2 * brokers + PUBLISHERS;
+    }
+
+    IntStream subscribers() {
+        return IntStream.range(brokers, 2 * brokers);
+    }
+
+    IntStream publishers() {
+        return IntStream.range(2 * brokers, nodes());
+    }
+
+    List<Integer> topicsOf(int subscriber) {
+        return List.of(2 * subscriber % topics, (2 * subscriber + 1) % topics);
+    }
+}

@@ -1,0 +1,126 @@
+package io.hereabouts.perf.mobility;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One run of a scenario: each publisher publishes once a second, and deliveries are counted. For one thread. */
+final class Simulation {
+    private static final double SOON_SECONDS = 10;
+
+    /** What carries the publications. */
+    enum Routing {
+        REPLICATE,
+        MFT,
+        AODV
+    }
+
+    /**
+     * @param absolute delivered ÷ published, for each subscriber whose filter matches
+     * @param asInPaper the same of what was published after a broker had the subscription
+     * @param soon the same as {@code absolute}, within ten seconds
+     * @param medianDelay of the deliveries, in seconds
+     * @param outsideFilter deliveries to subscribers that do not want them
+     */
+    record Outcome(
+            double absolute,
+            double asInPaper,
+            double soon,
+            double medianDelay,
+            double framesPerNode,
+            double framesPerDelivery,
+            double bytesPerDelivery,
+            int outsideFilter) {}
+
+    private record Published(int topic, double at, Map<Integer, Double> delays) {}
+
+    final Setup setup;
+    final Schedule schedule;
+    final Channel channel;
+    private final List<Station> stations = new ArrayList<>();
+    private final List<Published> published = new ArrayList<>();
+    private final Map<Integer, Double> subscribedAt = new HashMap<>();
+    private int outsideFilter;
+
+    private Simulation(Setup setup, long seed) {
+        this.setup = setup;
+        this.schedule = new Schedule(seed);
+        this.channel = new Channel(setup, schedule);
+    }
+
+    /** The same arguments give the same outcome. */
+    static Outcome run(Setup setup, Routing routing, long seed) {
+        Simulation simulation = new Simulation(setup, seed);
+        for (int node = 0; node < setup.nodes(); node++) {
+            simulation.stations.add(
+                    routing == Routing.AODV
+                            ? new AodvNode(node, simulation)
+                            : node < setup.brokers()
+                                    ? new BrokerNode(node, simulation, routing)
+                                    : new ClientNode(node, simulation, routing));
+        }
+        setup.publishers().forEach(publisher -> simulation.schedule.every(1, () -> simulation.publish(publisher)));
+        simulation.schedule.runUntil(Setup.SECONDS);
+        return simulation.outcome();
+    }
+
+    private void publish(int publisher) {
+        if (schedule.now() < Setup.PUBLISHING_SECONDS) {
+            published.add(new Published(schedule.random.nextInt(setup.topics()), schedule.now(), new HashMap<>()));
+            station(publisher).publish(published.size() - 1);
+        }
+    }
+
+    Station station(int node) {
+        return stations.get(node);
+    }
+
+    int topicOf(int publication) {
+        return published.get(publication).topic;
+    }
+
+    boolean wants(int subscriber, int publication) {
+        return setup.topicsOf(subscriber).contains(topicOf(publication));
+    }
+
+    void subscribed(int subscriber) {
+        subscribedAt.putIfAbsent(subscriber, schedule.now());
+    }
+
+    /** Subscribers drop duplicates, as by {@code publication-id}. */
+    void delivered(int subscriber, int publication) {
+        Published of = published.get(publication);
+        of.delays.putIfAbsent(subscriber, schedule.now() - of.at);
+        outsideFilter += wants(subscriber, publication) ? 0 : 1;
+    }
+
+    private Outcome outcome() {
+        double expected = 0;
+        double expectedInPaper = 0;
+        double deliveredInPaper = 0;
+        for (int number = 0; number < published.size(); number++) {
+            Published each = published.get(number);
+            for (int subscriber : setup.subscribers().toArray()) {
+                boolean counts =
+                        wants(subscriber, number) && each.at >= subscribedAt.getOrDefault(subscriber, Setup.SECONDS);
+                expected += wants(subscriber, number) ? 1 : 0;
+                expectedInPaper += counts ? 1 : 0;
+                deliveredInPaper += counts && each.delays.containsKey(subscriber) ? 1 : 0;
+            }
+        }
+        List<Double> delays = published.stream()
+                .flatMap(each -> each.delays.values().stream())
+                .sorted()
+                .toList();
+        return new Outcome(
+                delays.size() / expected,
+                deliveredInPaper / expectedInPaper,
+                (double) delays.stream().filter(delay -> delay <= SOON_SECONDS).count() / expected,
+                delays.isEmpty() ? Double.NaN : delays.get(delays.size() / 2),
+                (double) channel.frames / setup.nodes(),
+                (double) channel.frames / delays.size(),
+                (double) channel.bytes / delays.size(),
+                outsideFilter);
+    }
+}
