@@ -4,8 +4,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The lines of a file as bytes, without their ends ({@code \n} or {@code \r\n}); unpacks gzip, which it knows by its
  * first two bytes. Holds one line in memory, never more than the limit. Not thread-safe.
  */
-final class ByteLines implements AutoCloseable {
+final class ByteLines implements Lines {
 
     /** The longest line; what is longer is cut off and {@link #tooLong()}. */
     static final int MAX_BYTES = 1 << 20;
@@ -35,26 +33,21 @@ final class ByteLines implements AutoCloseable {
         this.in = in;
     }
 
-    static ByteLines open(Path file) throws IOException {
-        InputStream raw = Files.newInputStream(file);
-        try {
-            return of(raw);
-        } catch (IOException e) {
-            raw.close();
-            throw e;
-        }
+    static ByteLines of(InputStream raw) throws IOException {
+        return new ByteLines(unpacked(raw));
     }
 
-    static ByteLines of(InputStream raw) throws IOException {
+    /** The stream, buffered, and decompressed if it is gzip. */
+    static InputStream unpacked(InputStream raw) throws IOException {
         PushbackInputStream in = new PushbackInputStream(new BufferedInputStream(raw, BUFFER_BYTES), 2);
         byte[] magic = in.readNBytes(2);
         in.unread(magic);
         boolean gzip = magic.length == 2 && (magic[0] & 0xff) == 0x1f && (magic[1] & 0xff) == 0x8b;
-        return new ByteLines(gzip ? new GZIPInputStream(in, BUFFER_BYTES) : in);
+        return gzip ? new GZIPInputStream(in, BUFFER_BYTES) : in;
     }
 
-    /** The next line, a fresh array, or null at the end of the file. */
-    byte @Nullable [] next() throws IOException {
+    @Override
+    public byte @Nullable [] next() throws IOException {
         length = 0;
         tooLong = false;
         boolean any = false;
@@ -97,13 +90,13 @@ final class ByteLines implements AutoCloseable {
         length += count;
     }
 
-    /** Number of the line that was read last, from 1; 0 before the first. */
-    long number() {
+    @Override
+    public long number() {
         return number;
     }
 
-    /** True if the line that was read last is longer than the limit. */
-    boolean tooLong() {
+    @Override
+    public boolean tooLong() {
         return tooLong;
     }
 

@@ -38,7 +38,11 @@ record CsvRow(Map<String, Integer> indexes, List<String> values, boolean decimal
 
     @Override
     public JsonNode json(String column) {
-        String value = text(column);
+        return json(text(column), decimalComma);
+    }
+
+    /** Untyped text as JSON. */
+    static JsonNode json(String value, boolean decimalComma) {
         String bare = value.strip();
         String number = decimalComma ? bare.replace(',', '.') : bare;
         if (bare.isEmpty()) {

@@ -47,6 +47,11 @@ public record Mapping(
         return MappingReader.read(json);
     }
 
+    /** The mapping for GPX files that makes each track an entity. */
+    public static Mapping gpx() throws InvalidMappingException {
+        return parse("{\"format\": \"gpx\"}");
+    }
+
     /** Reads a mapping from a file of UTF-8 JSON. */
     public static Mapping load(Path file) throws IOException, InvalidMappingException {
         return parse(Files.readString(file));

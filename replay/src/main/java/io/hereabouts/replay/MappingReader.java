@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.text.Template;
 import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
@@ -49,6 +50,14 @@ final class MappingReader {
             "decimal",
             "header");
 
+    private static final String GPX_DEFAULTS =
+            """
+            {"entity": "{file}/{track}",
+             "topic": "tracks/{file}/{track}",
+             "time": {"columns": ["time"], "format": "iso", "zone": "UTC"},
+             "location": {"lon": "lon", "lat": "lat"},
+             "payload": {"columns": ["lat", "lon", "ele"], "time": "time"}}""";
+
     private final List<String> problems = new ArrayList<>();
 
     private MappingReader() {}
@@ -57,6 +66,10 @@ final class MappingReader {
         JsonNode root;
         try {
             root = JSON.readTree(text);
+            if (root instanceof ObjectNode given
+                    && given.path("format").asText().equals("gpx")) {
+                root = JSON.readValue(GPX_DEFAULTS, ObjectNode.class).setAll(given);
+            }
         } catch (JsonProcessingException e) {
             throw new InvalidMappingException(List.of("malformed JSON at line "
                     + (e.getLocation() == null ? "?" : e.getLocation().getLineNr()) + ": " + e.getOriginalMessage()));
@@ -106,14 +119,15 @@ final class MappingReader {
         if (!root.has("format")) {
             return null;
         }
-        boolean csv = one(root, "format", "csv", Set.of("csv", "ndjson")).equals("csv");
-        if (!csv) {
+        LineFormat format = LineFormat.valueOf(
+                one(root, "format", "csv", Set.of("csv", "gpx", "ndjson")).toUpperCase(Locale.ROOT));
+        if (format != LineFormat.CSV) {
             CSV_KEYS.stream()
                     .filter(root::has)
                     .sorted()
                     .forEach(key -> problems.add(key + ": goes with format csv only"));
         }
-        return csv ? LineFormat.CSV : LineFormat.NDJSON;
+        return format;
     }
 
     private FileColumns fileColumns(JsonNode root) {

@@ -5,6 +5,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.replay.BadLineException.Kind;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -12,6 +13,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,7 @@ final class RowReader implements Readings {
 
     private final Path file;
     private final int index;
-    private final ByteLines lines;
+    private final Lines lines;
     private final Mapping mapping;
     private final EventWindow window;
     private final Listener listener;
@@ -36,7 +38,7 @@ final class RowReader implements Readings {
     private final LineParser parser;
     private final OverlapOrder overlaps = new OverlapOrder();
 
-    private RowReader(Path file, int index, ByteLines lines, Mapping mapping, EventWindow window, Listener listener)
+    private RowReader(Path file, int index, Lines lines, Mapping mapping, EventWindow window, Listener listener)
             throws IOException {
         this.file = file;
         this.index = index;
@@ -59,17 +61,20 @@ final class RowReader implements Readings {
      */
     static RowReader open(Path file, int index, Mapping mapping, EventWindow window, Listener listener)
             throws IOException {
-        ByteLines lines = ByteLines.open(file);
+        InputStream in = Files.newInputStream(file);
         try {
+            Lines lines = mapping.formatOf(file) == LineFormat.GPX
+                    ? GpxPoints.of(file, ByteLines.unpacked(in))
+                    : ByteLines.of(in);
             return new RowReader(file, index, lines, mapping, window, listener);
         } catch (IOException | RuntimeException e) {
-            lines.close();
+            in.close();
             throw e;
         }
     }
 
     private LineParser parser() throws IOException {
-        if (mapping.formatOf(file) == LineFormat.NDJSON) {
+        if (mapping.formatOf(file) != LineFormat.CSV) {
             return new JsonParser();
         }
         List<String> header = mapping.csv().header();

@@ -127,7 +127,7 @@ class MappingTest {
                 "{\"payload\": {\"template\": \"t\", \"time\": \"t\"}}|payload.time: goes with 'columns' only",
                 "{\"qos\": 1, \"qos\": 1}|malformed JSON",
                 "{\"time\": {\"columns\": [\"a\"], \"format\": \"iso\", \"overlap\": \"both\"}}|time.overlap: expected one of earlier later order, found \"both\"",
-                "{\"format\": \"xml\"}|format: expected one of csv ndjson, found \"xml\"",
+                "{\"format\": \"xml\"}|format: expected one of csv gpx ndjson, found \"xml\"",
                 "{\"format\": \"ndjson\", \"decimal\": \",\"}|decimal: goes with format csv only",
                 "{\"fileName\": \"(\"}|fileName: '(' is not a regular expression: Unclosed group at index 1",
                 "{\"fileName\": \"(a)\"}|fileName: '(a)' has no named group",

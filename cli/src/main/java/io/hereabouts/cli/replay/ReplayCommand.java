@@ -11,6 +11,7 @@ import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.ShutdownHook;
 import io.hereabouts.replay.InvalidFileException;
 import io.hereabouts.replay.InvalidMappingException;
+import io.hereabouts.replay.LineFormat;
 import io.hereabouts.replay.Mapping;
 import io.hereabouts.replay.PaceClock;
 import io.hereabouts.replay.PublicationSink;
@@ -44,8 +45,8 @@ import picocli.CommandLine.Spec;
         name = "replay",
         mixinStandardHelpOptions = true,
         description = {
-            "Publishes the rows of CSV or NDJSON files (plain or .gz) in the order of their event time, through Kafka"
-                    + " itself or, with --mqtt, through an edge.",
+            "Publishes the rows of CSV or NDJSON files, or the track points of GPX files, in the order of their event"
+                    + " time, through Kafka itself or, with --mqtt, through an edge.",
             "A line that is wrong is reported with file and line number and counted, the rest is published."
         },
         footer = {
@@ -65,15 +66,14 @@ public final class ReplayCommand implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "FILE",
-            description = "CSV, or NDJSON (.ndjson, .jsonl, or as the mapping says), plain or .gz")
+            description = "CSV, NDJSON (.ndjson, .jsonl) or GPX (.gpx), or as the mapping says; plain or .gz")
     private List<Path> files = List.of();
 
     @Option(
             names = "--mapping",
-            required = true,
             paramLabel = "FILE",
-            description = "what the columns mean, JSON; see docs/guides/replay.md")
-    private Path mapping = Path.of("");
+            description = "what the columns mean, JSON; not needed for GPX; see docs/guides/replay.md")
+    private @Nullable Path mapping;
 
     @Option(
             names = "--mqtt",
@@ -155,8 +155,11 @@ public final class ReplayCommand implements Callable<Integer> {
     }
 
     private Mapping mapping() throws InputException {
+        if (mapping == null && files.stream().anyMatch(file -> LineFormat.of(file) != LineFormat.GPX)) {
+            throw new InputException("--mapping: is required unless all files are GPX (.gpx)");
+        }
         try {
-            return Mapping.load(mapping);
+            return mapping == null ? Mapping.gpx() : Mapping.load(mapping);
         } catch (IOException e) {
             throw InputException.unreadable("--mapping " + mapping, e);
         } catch (InvalidMappingException e) {

@@ -9,6 +9,16 @@ public sealed interface Area extends Geofence permits Circle, Polygons {
     /** Whether the location is inside or on the border. */
     boolean covers(Location location);
 
+    /**
+     * Whether the location is covered, or at most so far from the area.
+     *
+     * @param metres geodesic, finite and not negative
+     */
+    boolean isNear(Location location, double metres);
+
+    /** Whether the line between two locations meets the area. It is straight in lon/lat, the short way round. */
+    boolean isCrossedBy(Location from, Location to);
+
     /** One or two boxes in lon/lat, within ±180 and ±90, that together hold every location that it covers. */
     List<Envelope> boxes();
 

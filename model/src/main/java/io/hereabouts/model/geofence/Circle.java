@@ -1,5 +1,7 @@
 package io.hereabouts.model.geofence;
 
+import io.hereabouts.model.geometry.GeodesicProximity;
+import io.hereabouts.model.geometry.NearBoxes;
 import java.util.List;
 import org.locationtech.jts.geom.Envelope;
 
@@ -44,6 +46,17 @@ public record Circle(Location center, double metres) implements Area {
         double arc = Math.min(metres, MIN_CURVATURE_RADIUS);
         double inner = arc - arc * arc * arc / (24 * MIN_CURVATURE_RADIUS * MIN_CURVATURE_RADIUS);
         return chordSquared <= inner * inner || center.distance(location) <= outer;
+    }
+
+    @Override
+    public boolean isNear(Location location, double margin) {
+        return new Circle(center, metres + margin).covers(location);
+    }
+
+    @Override
+    public boolean isCrossedBy(Location from, Location to) {
+        GeodesicProximity proximity = new GeodesicProximity(center.point());
+        return from.lineTo(to).stream().anyMatch(line -> proximity.isWithin(line, metres + ROUNDING));
     }
 
     @Override

@@ -1,16 +1,23 @@
 package io.hereabouts.model.geofence;
 
 import io.hereabouts.model.text.Decimals;
+import java.util.List;
 import net.sf.geographiclib.Constants;
 import net.sf.geographiclib.Geodesic;
 import net.sf.geographiclib.GeodesicMask;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.CoordinateXY;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
 
 /** A point on the WGS 84 ellipsoid. Immutable, with value equality. */
 public final class Location {
 
     private static final double RADIUS = Constants.WGS84_a;
     private static final double ECCENTRICITY_SQUARED = Constants.WGS84_f * (2 - Constants.WGS84_f);
+
+    private static final GeometryFactory FACTORY = new GeometryFactory();
 
     private final double lon;
     private final double lat;
@@ -52,6 +59,27 @@ public final class Location {
 
     public double lat() {
         return lat;
+    }
+
+    Geometry point() {
+        return FACTORY.createPoint(new CoordinateXY(lon, lat));
+    }
+
+    /** The straight line in lon/lat, the short way round: one part, or one on each side of the antimeridian. */
+    List<Geometry> lineTo(Location to) {
+        if (Math.abs(to.lon - lon) <= 180) {
+            return List.of(lineTo(to.lon, to.lat));
+        }
+        double before = 180 - Math.abs(lon);
+        double cut = before == 0 ? lat : lat + (to.lat - lat) * before / (before + (180 - Math.abs(to.lon)));
+        return List.of(lineTo(Math.copySign(180, lon), cut), to.lineTo(Math.copySign(180, to.lon), cut));
+    }
+
+    private Geometry lineTo(double toLon, double toLat) {
+        return lon == toLon && lat == toLat
+                ? point()
+                : FACTORY.createLineString(
+                        new Coordinate[] {new CoordinateXY(lon, lat), new CoordinateXY(toLon, toLat)});
     }
 
     /** The square of the straight distance through the Earth, in metres. */

@@ -1,6 +1,8 @@
 package io.hereabouts.model.geofence;
 
 import io.hereabouts.model.entity.Antimeridian;
+import io.hereabouts.model.geometry.PreparedReference;
+import io.hereabouts.model.neighborhood.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,8 @@ public final class Polygons implements Area {
     private final List<PointOnGeometryLocator> parts = new ArrayList<>(1);
 
     private final List<Envelope> boxes;
+    /** Guarded by this. Builds its indexes when they are first needed. */
+    private final PreparedReference prepared;
 
     /**
      * @param geometry valid, and cut at the antimeridian; not to be changed afterwards
@@ -33,6 +37,7 @@ public final class Polygons implements Area {
         index(geometry);
         this.geometry = geometry;
         this.boxes = boxes(geometry);
+        this.prepared = new PreparedReference(geometry);
     }
 
     private void index(Geometry part) {
@@ -84,6 +89,16 @@ public final class Polygons implements Area {
             }
         }
         return false;
+    }
+
+    @Override
+    public synchronized boolean isNear(Location location, double metres) {
+        return covers(location) || (metres > 0 && prepared.isOutlineWithin(location.point(), metres));
+    }
+
+    @Override
+    public synchronized boolean isCrossedBy(Location from, Location to) {
+        return from.lineTo(to).stream().anyMatch(line -> prepared.satisfies(line, Condition.INTERSECTS));
     }
 
     @Override

@@ -168,6 +168,25 @@ class GeofenceOracleTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(doubles = {13, 179.9999, 180})
+    void shouldTellWhatIsNearAndWhatCrosses(double lon) {
+        // both reach 111 m from the center along the equator and the meridian
+        Geometry box = FACTORY.toGeometry(new Envelope(lon - 0.001, lon + 0.001, -0.001, 0.001));
+        Location west = new Location(lon - 0.002, 0);
+        Location east = new Location(Math.IEEEremainder(lon + 0.002, 360), 0);
+
+        for (Area area : List.of(new Circle(new Location(lon, 0), 111.3), new Polygons(GeometryRules.canonical(box)))) {
+            assertThat(area.isNear(new Location(lon, 0), 0)).isTrue();
+            assertThat(area.isNear(east, 112)).isTrue();
+            assertThat(area.isNear(east, 111)).isFalse();
+            assertThat(area.isCrossedBy(west, east)).isTrue();
+            assertThat(area.isCrossedBy(east, west)).isTrue();
+            assertThat(area.isCrossedBy(east, east)).isFalse();
+            assertThat(area.isCrossedBy(west, new Location(east.lon(), 0.005))).isFalse();
+        }
+    }
+
     @Test
     void shouldKeepFrankfurtOutOfTheRegionsOfParis() {
         Location paris = new Location(2.359708, 48.877366);

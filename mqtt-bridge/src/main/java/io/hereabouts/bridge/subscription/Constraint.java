@@ -68,6 +68,11 @@ public record Constraint(
         return contentFilter != null && geofence == null && descriptor.isEmpty();
     }
 
+    /** Whether it tests the location of a publication, by a geofence or a moving stage. */
+    public boolean isFenced() {
+        return geofence != null;
+    }
+
     /** Whether both demand the same, in whatever region. */
     public boolean demandsSame(Constraint other) {
         return digest.equals(other.digest) && (!digest.isEmpty() || neighborhood.equals(other.neighborhood));

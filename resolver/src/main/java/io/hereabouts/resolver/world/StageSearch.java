@@ -1,7 +1,9 @@
 package io.hereabouts.resolver.world;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.geofence.NearBoxes;
+import io.hereabouts.model.geometry.Locality;
+import io.hereabouts.model.geometry.NearBoxes;
+import io.hereabouts.model.geometry.PreparedReference;
 import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Stage;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.hereabouts.resolver.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.geometry.GeodesicProximity;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

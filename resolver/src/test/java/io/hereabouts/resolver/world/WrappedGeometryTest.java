@@ -3,6 +3,9 @@ package io.hereabouts.resolver.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.entity.Antimeridian;
+import io.hereabouts.model.geometry.PreparedReference;
+import io.hereabouts.model.neighborhood.Condition;
+import io.hereabouts.model.neighborhood.Relation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,9 +35,11 @@ final class WrappedGeometryTest {
             Geometry cutB = cutAt(meridian, b, random);
             if (Stream.of(cutA, cutB).allMatch(WrappedGeometryTest::isExact)) {
                 compared++;
-                assertThat(new WrappedGeometry(cutA).relate(new WrappedGeometry(cutB)))
-                        .as("seed %d: %s and %s", seed, cutA, cutB)
-                        .hasToString(oracle.matrix(a, b).toString());
+                String matrix = oracle.matrix(a, b).toString();
+                assertThat(new PreparedReference(cutB)
+                                .satisfies(cutA, new Condition.Related(Relation.RELATE, 0, matrix)))
+                        .as("seed %d: %s and %s are %s", seed, cutA, cutB, matrix)
+                        .isTrue();
             }
         }
     }

@@ -2,8 +2,8 @@ package io.hereabouts.resolver.world.postgis;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geometry.Locality;
 import io.hereabouts.model.neighborhood.Stage;
-import io.hereabouts.resolver.world.Locality;
 import io.hereabouts.resolver.world.WorldView;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

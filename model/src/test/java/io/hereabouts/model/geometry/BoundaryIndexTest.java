@@ -1,4 +1,4 @@
-package io.hereabouts.resolver.world;
+package io.hereabouts.model.geometry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

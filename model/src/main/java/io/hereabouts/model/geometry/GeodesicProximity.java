@@ -1,6 +1,5 @@
-package io.hereabouts.resolver.world;
+package io.hereabouts.model.geometry;
 
-import io.hereabouts.model.geofence.NearBoxes;
 import java.util.List;
 import net.sf.geographiclib.Geodesic;
 import net.sf.geographiclib.GeodesicMask;
@@ -26,7 +25,7 @@ import org.locationtech.jts.index.strtree.STRtree;
  *
  * <p>The geometries must not have a point in common; the caller has to check that first. Not thread-safe.
  */
-final class GeodesicProximity {
+public final class GeodesicProximity {
 
     private static final int FEW = 16;
     private static final double NEAR_POLE = 85;
@@ -38,12 +37,12 @@ final class GeodesicProximity {
     private final List<Segment> edges;
     private @Nullable STRtree index;
 
-    GeodesicProximity(Geometry geometry) {
+    public GeodesicProximity(Geometry geometry) {
         this.box = geometry.getEnvelopeInternal();
         this.edges = Segment.of(geometry);
     }
 
-    boolean isWithin(Geometry other, double metres) {
+    public boolean isWithin(Geometry other, double metres) {
         List<Envelope> around = NearBoxes.around(box, metres);
         for (Segment edge : Segment.of(other)) {
             Envelope itsBox = edge.box();

@@ -1,6 +1,5 @@
-package io.hereabouts.resolver.world;
+package io.hereabouts.model.geometry;
 
-import io.hereabouts.model.geofence.NearBoxes;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Relation;
 import java.util.List;

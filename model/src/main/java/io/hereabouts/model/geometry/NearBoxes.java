@@ -1,4 +1,4 @@
-package io.hereabouts.model.geofence;
+package io.hereabouts.model.geometry;
 
 import io.hereabouts.model.entity.Antimeridian;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
-package io.hereabouts.resolver.world;
+package io.hereabouts.model.geometry;
 
-import static io.hereabouts.resolver.world.MixedCollections.parts;
+import static io.hereabouts.model.geometry.MixedCollections.parts;
 import static org.locationtech.jts.geom.Location.BOUNDARY;
 import static org.locationtech.jts.geom.Location.EXTERIOR;
 import static org.locationtech.jts.geom.Location.INTERIOR;

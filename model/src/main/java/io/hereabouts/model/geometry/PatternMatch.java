@@ -1,4 +1,4 @@
-package io.hereabouts.resolver.world;
+package io.hereabouts.model.geometry;
 
 import org.locationtech.jts.geom.Dimension;
 import org.locationtech.jts.geom.Geometry;

@@ -1,4 +1,4 @@
-package io.hereabouts.resolver.world;
+package io.hereabouts.model.geometry;
 
 import net.sf.geographiclib.Geodesic;
 import net.sf.geographiclib.GeodesicData;

@@ -1,4 +1,4 @@
-package io.hereabouts.resolver.world;
+package io.hereabouts.model.geometry;
 
 import io.hereabouts.model.entity.Antimeridian;
 import io.hereabouts.model.neighborhood.Condition;
@@ -18,7 +18,7 @@ import org.locationtech.jts.operation.relateng.TopologyPredicate;
  * One reference, made ready to be compared with many candidates. Relations read <em>candidate RELATION reference</em>;
  * topology is planar in lon/lat, with 180° and -180° as one meridian; metres are geodesic. Not thread-safe.
  */
-final class PreparedReference {
+public final class PreparedReference {
 
     /** Relations that a candidate has to an area if it is in its interior, all of it. */
     private static final Set<Relation> HOLD_INSIDE = Set.of(Relation.INTERSECTS, Relation.WITHIN, Relation.COVERED_BY);
@@ -30,13 +30,13 @@ final class PreparedReference {
     private @Nullable GeodesicProximity proximity;
     private @Nullable WrappedGeometry wrapped;
 
-    PreparedReference(Geometry geometry) {
+    public PreparedReference(Geometry geometry) {
         this.geometry = geometry;
         this.atAntimeridian = isAtAntimeridian(geometry);
     }
 
     /** True if the condition holds for this candidate and the reference. */
-    boolean satisfies(Geometry candidate, Condition condition) {
+    public boolean satisfies(Geometry candidate, Condition condition) {
         return condition.accept(new Condition.Visitor<>() {
             @Override
             public Boolean related(Condition.Related related) {
@@ -68,6 +68,11 @@ final class PreparedReference {
                 return !not.negated().accept(this);
             }
         });
+    }
+
+    /** Whether a point is at most so many metres from the reference's points, lines or rings. */
+    public boolean isOutlineWithin(Geometry point, double metres) {
+        return proximity().isWithin(point, metres);
     }
 
     private boolean isRelated(Geometry candidate, Condition.Related related) {

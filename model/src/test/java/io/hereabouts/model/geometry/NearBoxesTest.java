@@ -1,8 +1,7 @@
-package io.hereabouts.resolver.world;
+package io.hereabouts.model.geometry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.model.geofence.NearBoxes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

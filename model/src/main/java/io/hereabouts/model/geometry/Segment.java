@@ -1,4 +1,4 @@
-package io.hereabouts.resolver.world;
+package io.hereabouts.model.geometry;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,162 @@
+package io.hereabouts.replay;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The track points of a GPX 1.0 or 1.1 file, each as a line of NDJSON. Its fields are {@code file}, {@code track},
+ * {@code lat}, {@code lon}, and the elements in the point that have text, by their local names. Holds one point in
+ * memory, and reads no DTD or external entity. Not thread-safe.
+ */
+final class GpxPoints implements Lines {
+
+    /** What one topic level or an entity id cannot have. */
+    private static final Pattern UNSAFE = Pattern.compile("[/+#\\p{Cc}]");
+
+    private static final List<String> TRACK = List.of("trk");
+    private static final List<String> TRACK_NAME = List.of("trk", "name");
+    private static final List<String> POINT = List.of("trk", "trkseg", "trkpt");
+
+    private final InputStream in;
+    private final XMLStreamReader xml;
+    private final String file;
+
+    /** The open elements below the root. */
+    private final List<String> path = new ArrayList<>();
+
+    private int tracks;
+    private String trackName = "";
+    private long line;
+    private long pointChars;
+
+    private GpxPoints(InputStream in, XMLStreamReader xml, String file) {
+        this.in = in;
+        this.xml = xml;
+        this.file = file;
+    }
+
+    /** @throws InvalidFileException if it is not GPX up to its first track point, or has none */
+    static GpxPoints of(Path file, InputStream in) throws InvalidFileException {
+        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
+        try {
+            XMLStreamReader xml = factory.createXMLStreamReader(in);
+            while (!xml.isStartElement()) {
+                xml.next();
+            }
+            if (!xml.getLocalName().equals("gpx")) {
+                throw new InvalidFileException(
+                        file, "has the root element <" + xml.getLocalName() + ">, expected <gpx>");
+            }
+            GpxPoints points =
+                    new GpxPoints(in, xml, level(FileColumns.bareName(file).replaceFirst("(?i)\\.gpx$", "")));
+            if (!points.seekPoint()) {
+                throw new InvalidFileException(
+                        file, "has no track point (<trkpt>); routes and waypoints are not replayed");
+            }
+            return points;
+        } catch (XMLStreamException e) {
+            throw new InvalidFileException(file, describe(e));
+        }
+    }
+
+    @Override
+    public byte @Nullable [] next() throws IOException {
+        try {
+            return seekPoint() ? point().toString().getBytes(StandardCharsets.UTF_8) : null;
+        } catch (XMLStreamException e) {
+            throw new IOException(describe(e), e);
+        }
+    }
+
+    /** Moves to the start of a point, unless it is there; false at the end of the file. */
+    private boolean seekPoint() throws XMLStreamException {
+        while (!path.equals(POINT) && xml.hasNext()) {
+            if (advance() == XMLStreamConstants.START_ELEMENT && path.equals(TRACK)) {
+                tracks++;
+                trackName = "";
+            } else if (xml.isCharacters() && path.equals(TRACK_NAME) && trackName.length() < ByteLines.MAX_BYTES) {
+                trackName += xml.getText();
+            }
+        }
+        return xml.hasNext();
+    }
+
+    private ObjectNode point() throws XMLStreamException {
+        line = xml.getLocation().getLineNumber();
+        pointChars = 0;
+        ObjectNode point = JsonNodeFactory.instance
+                .objectNode()
+                .put("file", file)
+                .put("track", trackName.isBlank() ? String.valueOf(tracks) : level(trackName));
+        for (String attribute : List.of("lat", "lon")) {
+            point.set(
+                    attribute,
+                    CsvRow.json(Objects.requireNonNullElse(xml.getAttributeValue(null, attribute), ""), false));
+        }
+        StringBuilder text = new StringBuilder();
+        for (advance(); path.size() >= POINT.size(); advance()) {
+            if (xml.isCharacters()) {
+                pointChars += xml.getTextLength();
+                text.append(tooLong() ? "" : xml.getText());
+            } else if (xml.hasName()) {
+                String value = text.toString().strip();
+                if (xml.isEndElement() && !value.isEmpty()) {
+                    point.putIfAbsent(xml.getLocalName(), CsvRow.json(value, false));
+                }
+                text.setLength(0);
+            }
+        }
+        return point;
+    }
+
+    private int advance() throws XMLStreamException {
+        int event = xml.next();
+        if (xml.isStartElement()) {
+            path.add(xml.getLocalName());
+        } else if (xml.isEndElement() && !path.isEmpty()) {
+            path.remove(path.size() - 1);
+        }
+        return event;
+    }
+
+    private static String level(String name) {
+        return UNSAFE.matcher(name.strip()).replaceAll("_");
+    }
+
+    private static String describe(XMLStreamException e) {
+        // the JDK puts the position on a line of its own before the message
+        return "malformed XML"
+                + (e.getLocation() == null ? "" : " at line " + e.getLocation().getLineNumber()) + ": "
+                + String.valueOf(e.getMessage()).replaceFirst("(?s)^ParseError.*?Message: ", "");
+    }
+
+    @Override
+    public long number() {
+        return line;
+    }
+
+    @Override
+    public boolean tooLong() {
+        return pointChars > ByteLines.MAX_BYTES;
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}
