@@ -1,5 +1,6 @@
 package io.hereabouts.cli;
 
+import io.hereabouts.cli.admin.DevicesCommand;
 import io.hereabouts.cli.admin.DoctorCommand;
 import io.hereabouts.cli.admin.ExplainCommand;
 import io.hereabouts.cli.admin.OverlayCommand;
@@ -45,6 +46,7 @@ import picocli.CommandLine.ParameterException;
             PubCommand.class,
             TopicsCommand.class,
             PasswordCommand.class,
+            DevicesCommand.class,
             OverlayCommand.class,
             WorldCommand.class,
             ResolveCommand.class,

@@ -194,6 +194,20 @@ class DoctorIT {
         }
     }
 
+    @Test
+    @Order(3)
+    void shouldExplainByTheDeviceRulesOfTheEdge() {
+        try (MqttTestClient home = MqttTestClient.connected(mqttPort, "home")) {
+            home.subscribe("owntracks/#", MqttQos.AT_LEAST_ONCE, "geofence", "CIRCLE (1 2, 500)");
+
+            assertThat(explain("--client", "home", "--topic", "owntracks/ann/a", "-m", "{\"lon\":1,\"lat\":2}")
+                            .out())
+                    .contains(
+                            "(owntracks/{user}/{device})", "no entity phone/ann", "POINT (1 2) is inside its geofence");
+            assertThat(explain("--client", "home", "--topic", "cmnd/a").err()).contains("neither entity nor location");
+        }
+    }
+
     private List<String> failedChecks(String... publication) {
         CommandResult result = explain(Stream.concat(Stream.of("--client", "car"), Stream.of(publication))
                 .toArray(String[]::new));
@@ -295,6 +309,8 @@ class DoctorIT {
                                 kafka.bootstrapServers(),
                                 "edge.subscribe-timeout",
                                 "5s",
+                                "devices.file",
+                                "../docs/examples/devices.yaml",
                                 "mqtt.port",
                                 "0",
                                 "http.port",

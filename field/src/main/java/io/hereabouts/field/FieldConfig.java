@@ -128,6 +128,9 @@ public record FieldConfig(
         require(
                 !settings.edge().strictEntities(),
                 "edge.strict-entities needs the world model, which a field edge does not have");
+        require(
+                settings.edge().locateEntities().isEmpty(),
+                "edge.locate-entities needs the world model, which a field edge does not have");
         // Kafka is never contacted, and no session of another edge adopted
         EdgeConfig.Builder edge = EdgeConfig.builder(id, settings, KafkaConnection.to("unused:0"))
                 .adoptAfter(ChronoUnit.MILLENNIA.getDuration());

@@ -5,6 +5,8 @@ import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Watermarks;
+import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.hivemq.HiveMqBroker;
@@ -51,12 +53,14 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private final Optional<GroupMember> group;
     private final HiveMqBroker broker;
     private final ClientReports clients;
+    private final Devices devices;
     private volatile FieldStatus lastStatus;
 
     /** Until the sessions are restored, the journal's thread runs nothing and this one reads the journal. */
     private FieldEdge(FieldConfig config, EdgeRuntime runtime, FieldMetrics metrics) throws InterruptedException {
         this.config = config;
         this.runtime = runtime;
+        this.devices = new Devices(runtime);
         var store = new JournalStore(config.directory().resolve("journal"));
         var thread = runtime.own(new JournalThread(runtime.clientId("journal"), store));
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());
@@ -67,7 +71,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         this.gateways = new Gateways(runtime, journal, store);
         this.uplink = new Uplink(config, parts, gateways, metrics);
         this.broker = new HiveMqBroker(runtime);
-        var table = new SessionTable(new ClientLocations(config.edge().publish().locationMaxAge()));
+        var table = new SessionTable(
+                new ClientLocations(config.edge().publish().locations().maxAge()));
         var router = new LocalRouter(runtime, table, broker::sendStatus, members, demands, gateways::isAnyOnline);
         var subscriptions = router.subscriptions;
         var stored = new JournalSessions(runtime, thread, store);
@@ -93,16 +98,18 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         space.check();
         this.lastStatus = status(Optional.empty());
         this.group = config.group().map(settings -> new GroupMember(settings, parts, metrics));
+        var named = new NamedSubscriptions(runtime, devices, security, subscriptions.table());
         var features = new Sessions.Features(
                 table,
                 subscriptions,
                 dispatcher,
                 shared,
                 new WillWriter(runtime, publishing),
-                List.of(router.statuses));
+                List.of(router.statuses, named));
         var sessions = new Sessions(runtime, stored, features, broker, space::hasFailed, /* isNew= */ false);
         var subscribing = new SubscriptionService(
-                runtime, () -> false, subscriptions, sessions.storage(), List.of(router.statuses, retained));
+                runtime, () -> false, subscriptions, sessions.storage(), List.of(router.statuses, retained, named));
+        named.follow(subscribing);
         group.ifPresent(member -> {
             var roaming = new Roaming(parts, member, sessions.transfer(), () -> dispatcher
                     .position()
@@ -120,8 +127,10 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         });
         runtime.watch(space);
         FieldMetrics.gauges(runtime, () -> lastStatus);
-        var subscribers = new Interceptors.ForSubscribers(subscribing, router.statuses, outboxes, Optional.empty());
-        EmbeddedBroker.launch(runtime, new Interceptors(runtime, broker, security, sessions, publishing, subscribers));
+        var publishers = new Interceptors.ForPublishers(publishing, devices);
+        var subscribers =
+                new Interceptors.ForSubscribers(subscribing, named, router.statuses, outboxes, Optional.empty());
+        EmbeddedBroker.launch(runtime, new Interceptors(runtime, broker, security, sessions, publishers, subscribers));
         runtime.start();
         this.clients = new ClientReports(runtime.loop(), table, subscriptions, outboxes);
     }
@@ -167,7 +176,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     /** What answers questions about its clients over HTTP. */
     public ClientLookup clients() {
-        return new ClientLookup(clients, null);
+        return new ClientLookup(clients, devices, null);
     }
 
     /** @throws IllegalStateException if the journal's thread does not answer within 5 s */

@@ -14,6 +14,7 @@ import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -77,13 +78,13 @@ final class JournalLog implements DeliveryLog {
     }
 
     /** Empty for state and for duplicates. Thread-safe. */
-    static Optional<Parsed> parse(JournalStore.Row row) {
+    static Optional<Parsed> parse(JournalStore.Row row, UserPropertyNames names) {
         try {
             if (row.id().isEmpty()) {
                 return Optional.empty();
             }
             RelayedPublication relayed = Framing.decode(row.entry().body(), RelayedPublication.class);
-            return Optional.of(new Parsed(row, relayed, UplinkProtocol.unwrap(relayed, row.receivedAt())));
+            return Optional.of(new Parsed(row, relayed, UplinkProtocol.unwrap(relayed, row.receivedAt(), names)));
         } catch (UndecodableException e) {
             throw new IllegalStateException("could be decoded before", e);
         }
@@ -124,8 +125,8 @@ final class JournalLog implements DeliveryLog {
         } else if (!recipient.isEmpty()) {
             Routed routed = routed(parsed, handles);
             Outboxes outboxes = dispatcher.outboxes();
-            outboxes.fanOut().expand(router.handles(parsed), routed.message()).stream()
-                    .filter(each -> each.client().equals(recipient))
+            outboxes.fanOut()
+                    .expand(router.handles(parsed), routed, recipient)
                     .forEach(each -> outboxes.offer(each, routed.ref(), routed.message(), runtime.now()));
         }
     }
@@ -168,7 +169,9 @@ final class JournalLog implements DeliveryLog {
     private Rows rows(long offset) {
         List<JournalStore.Row> rows = store.read(offset, BATCH_BYTES);
         return new Rows(
-                rows.stream().flatMap(row -> parse(row).stream()).toList(),
+                rows.stream()
+                        .flatMap(row -> parse(row, runtime.config().names()).stream())
+                        .toList(),
                 rows.isEmpty()
                         ? Math.max(offset, store.end())
                         : rows.get(rows.size() - 1).offset() + 1);

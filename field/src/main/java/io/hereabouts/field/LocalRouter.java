@@ -9,6 +9,7 @@ import io.hereabouts.bridge.subscription.PendingFilter;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
@@ -86,12 +87,15 @@ final class LocalRouter implements Subscriptions.Requests {
 
     @Override
     public void request(Interest interest, String descriptor, long requestId) {
-        if (Geofence.OfEntity.ofCanonical(descriptor).isPresent()) {
+        boolean moving = NeighborhoodDescriptor.isMoving(descriptor);
+        if (moving || Geofence.OfEntity.ofCanonical(descriptor).isPresent()) {
             runtime.loop()
                     .execute(() -> answer(
                             requestId,
                             ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
-                            "geofence: a field edge has no world model for ENTITY"));
+                            moving
+                                    ? "neighborhood: a field edge has no world model for a moving stage"
+                                    : "geofence: a field edge has no world model for ENTITY"));
             return;
         }
         Request request = new Request(interest);

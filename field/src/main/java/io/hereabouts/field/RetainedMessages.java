@@ -33,7 +33,7 @@ final class RetainedMessages implements SubscriptionListener {
         this.runtime = runtime;
         this.router = router;
         this.outboxes = outboxes;
-        journal.forEachRetained(row -> JournalLog.parse(row)
+        journal.forEachRetained(row -> JournalLog.parse(row, runtime.config().names())
                 .ifPresent(
                         parsed -> byKey.put(key(parsed), new Retained(parsed, JournalLog.routed(parsed, List.of())))));
         runtime.sampledGauge("hereabouts.edge.retained", byKey::size);

@@ -166,16 +166,14 @@ final class Roaming implements SessionTransfer.Listener {
             return;
         }
         StoredQueue queue = session.cursor().getQueue();
+        SessionCursor cursor = sessions.withEvents(client, session);
         edge.thread().execute(() -> {
             VersionVector delivered = edge.journal().versionsBefore(queue.getOffset());
             List<Long> triples = queue.getWatermarks();
             for (int i = 0; i + 2 < triples.size(); i += 3) {
                 delivered.advance(triples.get(i + 1).intValue(), triples.get(i + 2));
             }
-            edge.journal()
-                    .put(
-                            CURSOR + client,
-                            Codec.encode(new Cursor(released, delivered, Framing.encode(session.cursor()))));
+            edge.journal().put(CURSOR + client, Codec.encode(new Cursor(released, delivered, Framing.encode(cursor))));
         });
     }
 
@@ -215,7 +213,7 @@ final class Roaming implements SessionTransfer.Listener {
         List<JournalStore.Row> rows =
                 group.replicates ? List.of() : edge.store().read(from, REPLAY_BYTES);
         rows.stream()
-                .filter(row -> JournalLog.parse(row)
+                .filter(row -> JournalLog.parse(row, edge.runtime().config().names())
                         .filter(each -> !each.relayed().getRetained()
                                 && Set.of("", client).contains(each.relayed().getRecipient()))
                         .isPresent())
@@ -305,6 +303,7 @@ final class Roaming implements SessionTransfer.Listener {
             return Optional.of(SessionCursor.newBuilder(cursor(session.header, queue))
                     .setReceived(stored.getReceived())
                     .setLocation(stored.getLocation())
+                    .setEvents(stored.getEvents())
                     .build());
         } catch (IllegalArgumentException | UndecodableException e) {
             return Optional.of(cursor(
@@ -314,7 +313,8 @@ final class Roaming implements SessionTransfer.Listener {
 
     /** It has just been disconnected, by this edge's clock. */
     private SessionCursor cursor(Header header, StoredQueue queue) {
-        return new SessionCursor(header.expirySeconds, runtime.now(), header.aclDigest, false, List.of(), null, queue);
+        return new SessionCursor(
+                header.expirySeconds, runtime.now(), header.aclDigest, false, List.of(), null, queue, null);
     }
 
     private static boolean isConnected(SessionTransfer.Snapshot session) {

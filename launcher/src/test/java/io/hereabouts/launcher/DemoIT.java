@@ -41,6 +41,9 @@ class DemoIT {
             lines.stream().skip(Math.max(0, lines.size() - 12)).forEach(System.out::println);
             assertThat(balanced).isTrue();
             assertThat(lines).anyMatch(line -> line.contains("in two-stage"));
+            assertThat(lines)
+                    .map(line -> line.replaceAll(" +", " "))
+                    .containsSubsequence("depot bus/1 enter depot", "depot bus/1 exit depot");
         }
     }
 

@@ -9,6 +9,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.schemas.avro.EdgeLease;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.kafka.KafkaConnection;
@@ -56,7 +57,19 @@ class ExplanationIT {
     /** When Kafka took the lease. */
     private long subscribeAndRenew(KafkaConnection kafka) throws Exception {
         StoredSubscription plain = new StoredSubscription(
-                "a/#", "", NeighborhoodId.EVERYWHERE.value(), "", false, "", "", 1, false, false, 0, null);
+                "a/#",
+                "",
+                NeighborhoodId.EVERYWHERE.value(),
+                "",
+                NameKind.NEIGHBORHOOD_ID,
+                "",
+                "",
+                "",
+                1,
+                false,
+                false,
+                0,
+                null);
         EdgeLease lease = new EdgeLease("host", topics.deliveries(EDGE), 1, WRONG_CLOCK, 1, "run");
         try (TopicAdmin admin = new TopicAdmin(kafka, topics);
                 KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {

@@ -42,6 +42,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -135,6 +136,13 @@ class FieldEdgeIT {
                                 TwoEdges.CITY.oneStageDescriptor().replaceAll("\\s", ""))
                         .code())
                 .isEqualTo(0x97);
+        assertThat(subscribe(
+                                sensor,
+                                "zone",
+                                "neighborhood",
+                                "{\"stages\":[{\"references\":[\"zone/1\"],\"moving\":true}]}")
+                        .code())
+                .isEqualTo(0x83);
         assertThat(subscribe(sensor, "zone", "geofence", "ENTITY (zone/1)").code())
                 .isEqualTo(0x83);
         assertThat(office.payloads()).isEmpty();
@@ -148,6 +156,27 @@ class FieldEdgeIT {
         assertThat(plain.payloads()).isEqualTo(numbered("", 50));
         assertThat(inKafka("bus/7")).hasSize(50).allSatisfy(each -> assertThat(each.getEventTime())
                 .isBetween(before, after));
+    }
+
+    @Test
+    void shouldApplyDeviceRulesAndDateWhatArrivesLate() throws Exception {
+        Clock anHourAgo = Clock.offset(Clock.systemUTC(), Duration.ofHours(-1));
+        FieldEdge van = stack.launch(anHourAgo, "van", stack.uplink(), "devices.file=../docs/examples/devices.yaml");
+        MqttTestClient office = stack.subscriber(west, "tele/#");
+        MqttTestClient local = stack.subscriber(van.port(), "tele/#");
+        long before = anHourAgo.millis();
+
+        local.publish("tele/plug/SENSOR", QOS_1, "late");
+
+        awaitPayloads(office, "late");
+        awaitPayloads(local, "late");
+        assertThat(MqttPackets.propertyValues(office.received().element(), "entity"))
+                .containsExactly("sensor/plug");
+        assertThat(Instant.parse(MqttPackets.propertyValue(office.received().element(), "event-time"))
+                        .toEpochMilli())
+                .isBetween(before, anHourAgo.millis());
+        assertThat(MqttPackets.propertyValues(local.received().element(), "event-time"))
+                .isEmpty();
     }
 
     private List<Publication> inKafka(String topic) {

@@ -23,8 +23,11 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.schemas.record.EntityRecords;
+import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -44,6 +47,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,6 +61,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locations, geofences and content filters, with the publisher on edge west and subscribers on edge east. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -313,9 +319,95 @@ class GeofenceIT {
         assertThat(subscriber.payloads()).doesNotContain("no more");
     }
 
+    /** What is within 30 m of the tracks in Europe. */
+    private static String nearTracks(String categories) {
+        return DescriptorParser.onOneLine(
+                """
+    {"stages": [{"references": [{"wkt": "POLYGON ((0 40, 9 40, 9 60, 0 60, 0 40))"}], "categories": ["track"]},
+                {"from": [0], "moving": true, %s "where": {"relation": "dwithin", "distance": 30}}]}"""
+                        .formatted(categories));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\"categories\": [\"tram\"],"})
+    void shouldFollowAMovingStageAsTheWorldChangesAndTheSessionRoams(String categories) throws Exception {
+        put("e", "tram", "GEOMETRYCOLLECTION EMPTY");
+        put("track", "track", "LINESTRING (2.3 48.8802, 2.4 48.8802)");
+        String descriptor = nearTracks(categories);
+        publisher
+                .publishAsync(MqttPackets.message(topic, QOS_1, "retained", "entity", "e", "location", PARIS)
+                        .extend()
+                        .retain(true)
+                        .build())
+                .join();
+        MqttTestClient roamer = clients.add(
+                MqttTestClient.create(stack.east.port(), "tram" + tests).startSession(60));
+        roamer.subscribe(topic, QOS_1, "neighborhood", descriptor);
+        assertThat(next(roamer)).isEqualTo("retained");
+        MqttTestClient member = client(stack.east, "member");
+        member.subscribe("$share/g/" + topic, QOS_1, "neighborhood", descriptor, "geofence", IN_PARIS);
+        MqttTestClient watcher = client(stack.east, "watcher");
+        watcher.subscribe("$hereabouts/neighborhoods/#", QOS_1);
+        watcher.subscribe("silent", QOS_1, "neighborhood", descriptor);
+        String status = next(watcher);
+
+        publish("33 m", "location", "POINT (2.36 48.8799)");
+        publish("nowhere");
+        publish("22 m", "location", PARIS);
+        publish("along", "location", "POINT (2.39 48.88)");
+        assertReceived(roamer, "22 m", "along");
+        assertReceived(member, "22 m");
+
+        put("track", "track", "LINESTRING (2.3 48.89, 2.4 48.89)");
+        assertThat(next(watcher)).contains("resolved").isNotEqualTo(status);
+        publish("no more", "location", PARIS);
+        publish("moved", "location", "POINT (2.36 48.89)");
+        assertReceived(roamer, "22 m", "along", "moved");
+
+        roamer.disconnect();
+        publish("outside", "location", PARIS);
+        publish("waited", "location", "POINT (2.36 48.89)");
+        MqttTestClient after = clients.add(MqttTestClient.create(stack.west.port(), "tram" + tests));
+        assertThat(after.resumeSession(60)).isTrue();
+        await().until(() -> after.payloads().contains("waited"));
+        assertThat(after.payloads()).doesNotContain("outside");
+        after.endSession();
+    }
+
+    @Test
+    void shouldLocateAPublicationAtItsEntityBeforeItsClient() throws Exception {
+        PhysicalEntity carPark = new PhysicalEntity(
+                EntityId.of("e"), GeometryCodec.readWkt(PARIS), new TreeSet<>(Set.of(Category.of("parking/open"))));
+        try (var producer = new KafkaProducer<byte[], byte[]>(stack.kafka.producer("test"))) {
+            producer.send(new ProducerRecord<>(
+                            stack.topics.entities(),
+                            carPark.id().bytes(),
+                            Framing.encode(EntityRecords.toRecord(carPark, 1))))
+                    .get();
+        }
+        Edge edge = clients.add(Edge.launch(
+                EdgeConfig.builder(EdgeId.of("locating"), stack.kafka, stack.topics)
+                        .listen("127.0.0.1", 0)
+                        .locateEntities(List.of(Category.of("parking")))
+                        .build(),
+                new SimpleMeterRegistry()));
+        MqttTestClient subscriber = subscriber("s", "geofence", IN_PARIS);
+        publisher = client(edge, "gateway");
+        move(publisher, FRANKFURT);
+
+        publish("its own", "location", FRANKFURT);
+        publish("its entity's");
+
+        assertReceived(subscriber, "its entity's");
+    }
+
     private void put(String id, String wkt) throws Exception {
+        put(id, "site", wkt);
+    }
+
+    private void put(String id, String category, String wkt) throws Exception {
         stack.world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
-                EntityId.of(id), GeometryCodec.readWkt(wkt), new TreeSet<>(Set.of(Category.of("site")))))));
+                EntityId.of(id), GeometryCodec.readWkt(wkt), new TreeSet<>(Set.of(Category.of(category)))))));
     }
 
     @Test

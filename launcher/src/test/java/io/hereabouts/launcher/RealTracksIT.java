@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.model.entity.Category;
@@ -16,6 +17,7 @@ import io.hereabouts.replay.Replay;
 import io.hereabouts.replay.ReplayConfig;
 import io.hereabouts.replay.ReplayProgress;
 import io.hereabouts.replay.kafka.KafkaPublicationSink;
+import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.Settings;
@@ -24,6 +26,7 @@ import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
+import io.hereabouts.testkit.process.ChildProcess;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -38,17 +41,22 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -67,7 +75,7 @@ class RealTracksIT {
     @TempDir
     Path directory;
 
-    /** By the name of a geofence, "vehicle timestamp" of each position in it. */
+    /** By the name of a geofence, "vehicle timestamp" of each position in it; or the events of each bus. */
     private final Map<String, List<String>> received = new ConcurrentHashMap<>();
 
     private final AtomicInteger hits = new AtomicInteger();
@@ -121,6 +129,137 @@ class RealTracksIT {
         }
         received.values().forEach(Collections::sort);
         assertThat(received).isEqualTo(expected);
+    }
+
+    @Test
+    void shouldDetectTheEventsThatPostgisFindsThroughAKillAndTwoMoves() throws Exception {
+        Optional<Path> data = PublishedData.with("tracks/austin", "bus positions of Austin");
+        Assumptions.assumeTrue(data.isPresent());
+        Path austin = data.get().resolve("tracks/austin");
+        List<PhysicalEntity> districts = districts(austin.resolve("council-districts.geojson.gz"));
+        List<String[]> positions = rows(austin.resolve("buses-2017-03-21.csv.gz")).stream()
+                .filter(row -> Double.parseDouble(row[5]) != 0)
+                .sorted(Comparator.comparing(row -> row[1]))
+                .toList();
+        Map<String, List<String>> expected = eventsByPostgis(positions, districts);
+        int total = expected.values().stream().mapToInt(List::size).sum();
+        assertThat(total).isEqualTo(4_324 + 3_997);
+
+        try (TwoEdges edges = new TwoEdges(directory, Duration.ofHours(1))) {
+            edges.world.apply(ChangeSet.upsert(districts));
+            ChildProcess victim = edges.process("victim");
+            edges.proxy.redirect(victim.port("mqtt"), false);
+            MqttTestClient office = edges.add(MqttTestClient.builder(edges.proxy.port(), "office")
+                            .listener(this::recordEvents)
+                            .reconnecting()
+                            .build())
+                    .startSession(3_600);
+            for (PhysicalEntity district : districts) {
+                String id = district.id().value();
+                office.subscribe(
+                        "buses/#",
+                        MqttQos.EXACTLY_ONCE,
+                        "geofence",
+                        "ENTITY (" + id + ")",
+                        "geofence-id",
+                        id,
+                        "detect",
+                        "enter,exit",
+                        "hysteresis",
+                        "0");
+            }
+            int half = positions.size() / 2;
+            CompletableFuture<Void> first = replayAtQos2(positions.subList(0, half), edges);
+            awaitHits(total / 4);
+            victim.kill();
+            first.join();
+            edges.proxy.redirect(edges.east.port(), false);
+            CompletableFuture<Void> second = replayAtQos2(positions.subList(half, positions.size()), edges);
+            awaitHits(3 * total / 4);
+            edges.proxy.redirect(edges.west.port(), true);
+            second.join();
+            awaitHits(total);
+        }
+
+        assertThat(received).isEqualTo(expected);
+    }
+
+    private void awaitHits(int count) {
+        await().pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMinutes(2))
+                .until(hits::get, found -> found >= count);
+    }
+
+    private CompletableFuture<Void> replayAtQos2(List<String[]> rows, TwoEdges edges) throws Exception {
+        Path file = Files.write(
+                Files.createTempFile(directory, "buses", ".csv"),
+                Stream.concat(
+                                Stream.of(
+                                        "vehicle_id,timestamp,speed,route_id,trip_id,latitude,longitude,trip_headsign"),
+                                rows.stream().map(row -> String.join(",", row)))
+                        .toList());
+        ObjectNode json = (ObjectNode)
+                JSON.readTree(Path.of("../docs/examples/austin-buses.json").toFile());
+        Mapping mapping = Mapping.load(Files.writeString(
+                directory.resolve("mapping.json"), json.put("qos", 2).toString()));
+        return CompletableFuture.runAsync(() -> {
+            try (KafkaPublicationSink sink = KafkaPublicationSink.open(edges.kafka, edges.topics)) {
+                Replay.run(
+                        ReplayConfig.of(List.of(file), mapping),
+                        sink,
+                        PaceClock.SYSTEM,
+                        ReplayProgress.SILENT,
+                        new SimpleMeterRegistry());
+            } catch (Exception e) {
+                throw new CompletionException(e);
+            }
+        });
+    }
+
+    private void recordEvents(Mqtt5Publish publish) {
+        long time =
+                Instant.parse(MqttPackets.propertyValue(publish, "event-time")).getEpochSecond();
+        for (String event : MqttPackets.propertyValues(publish, "detect")) {
+            received.computeIfAbsent(MqttPackets.propertyValue(publish, "entity"), absent -> new ArrayList<>())
+                    .add(time + " " + event);
+            hits.incrementAndGet();
+        }
+    }
+
+    /** By bus, "time event district" of each event, in order. */
+    private static Map<String, List<String>> eventsByPostgis(List<String[]> positions, List<PhysicalEntity> districts)
+            throws SQLException {
+        String query =
+                """
+                WITH fix (bus, time, lon, lat) AS (VALUES %s), district (id, area) AS (VALUES %s),
+                tested AS MATERIALIZED (
+                    SELECT id, f.* FROM district, LATERAL (
+                        SELECT bus, time, ST_Covers(area, ST_Point(lon, lat)) AS inside FROM fix OFFSET 0) f)
+                SELECT bus, concat_ws(' ', extract(epoch FROM time)::bigint,
+                                      CASE WHEN inside THEN 'enter' ELSE 'exit' END, id)
+                FROM (SELECT *, lag(inside, 1, false) OVER (PARTITION BY bus, id ORDER BY time) AS was FROM tested) t
+                WHERE inside <> was ORDER BY time, inside
+                """
+                        .formatted(
+                                positions.stream()
+                                        .map(row -> "('bus/%s', '%s'::timestamptz, %s, %s)"
+                                                .formatted(row[0], row[1], row[6], row[5]))
+                                        .collect(Collectors.joining(",")),
+                                districts.stream()
+                                        .map(each -> "('%s', '%s'::geometry)"
+                                                .formatted(each.id(), GeometryCodec.writeWkt(each.geometry())))
+                                        .collect(Collectors.joining(",")));
+        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        Map<String, List<String>> events = new HashMap<>();
+        try (Connection connection = DriverManager.getConnection(database.url(), database.user(), database.password());
+                Statement sql = connection.createStatement();
+                ResultSet found = sql.executeQuery(query)) {
+            while (found.next()) {
+                events.computeIfAbsent(found.getString(1), absent -> new ArrayList<>())
+                        .add(found.getString(2));
+            }
+        }
+        return events;
     }
 
     private void record(Mqtt5Publish publish) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.model.entity.EntityId;
@@ -17,6 +18,7 @@ import io.hereabouts.replay.ReplayConfig;
 import io.hereabouts.replay.ReplayFailedException;
 import io.hereabouts.replay.ReplayProgress;
 import io.hereabouts.replay.ReplayReport;
+import io.hereabouts.replay.kafka.KafkaPublicationSink;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.replay.mqtt.MqttPublicationSink;
 import io.hereabouts.schemas.avro.Publication;
@@ -122,6 +124,23 @@ class ReplayMqttIT {
             assertThat(plain.byEntity()).isEqualTo(expected(3_000));
             assertThat(near.byEntity().keySet()).isSubsetOf(plain.byEntity().keySet());
             assertThat(plain.payloads).allMatch(payload -> !payload.contains("nowhere"));
+        }
+    }
+
+    @Test
+    void shouldDeliverTheEventTimeOnceOverMqttAndOverKafka() throws Exception {
+        try (MqttTestClient client = MqttTestClient.connected(stack.mqttPort(), "dated");
+                PublicationSink mqtt = MqttPublicationSink.open(edge(stack.mqttPort()), 50, Duration.ofSeconds(30));
+                PublicationSink kafka = KafkaPublicationSink.open(
+                        stack.wiring().kafka(), stack.wiring().topics())) {
+            client.subscribe("dated", MqttQos.AT_LEAST_ONCE);
+
+            replay(rows("dated", 1), mqtt);
+            replay(rows("dated", 1), kafka);
+
+            await().until(() -> client.received().size() == 2);
+            assertThat(client.received()).allSatisfy(each -> assertThat(MqttPackets.propertyValues(each, "event-time"))
+                    .containsExactly("1970-01-01T00:00:00Z"));
         }
     }
 

@@ -7,6 +7,8 @@ import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.KafkaDeliveryLog;
 import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.bridge.diagnostics.ClientReport;
 import io.hereabouts.bridge.diagnostics.ClientReports;
@@ -58,10 +60,12 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
     private final HiveMqBroker broker;
     private final ClientReports clients;
+    private final Devices devices;
 
     /** Constructs the features, each after those that it needs. Each registers itself with the runtime. */
     private Edge(EdgeRuntime runtime, Host host) throws InterruptedException {
         EdgeConfig config = runtime.config();
+        this.devices = new Devices(runtime);
         Generations initial = ClusterMember.checkTopics(config);
         EdgeProducers producers = EdgeProducers.open(runtime, initial);
         ClusterMember member = ClusterMember.join(runtime, producers, initial);
@@ -69,7 +73,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var sessionTopic = new SessionTopic(runtime);
 
         var broker = new HiveMqBroker(runtime);
-        var table = new SessionTable(new ClientLocations(config.publish().locationMaxAge()));
+        var table = new SessionTable(
+                new ClientLocations(config.publish().locations().maxAge()));
         var writer = new PublicationWriter(
                 producers,
                 config.topics().at(initial.published()),
@@ -88,11 +93,18 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var consumer = new DeliveryConsumer(runtime, sessionTopic.checkpoint());
         var dispatcher = new DeliveryDispatcher(
                 table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
+        var named = new NamedSubscriptions(runtime, devices, security, subscriptions.table());
         var features = new Sessions.Features(
-                table, subscriptions, dispatcher, shared, new WillWriter(runtime, publishing), List.of(statuses));
+                table,
+                subscriptions,
+                dispatcher,
+                shared,
+                new WillWriter(runtime, publishing),
+                List.of(statuses, named));
         var sessions = new Sessions(runtime, sessionTopic, features, broker, producers.kafkaDown(), member.isNew());
         var subscribing = new SubscriptionService(
-                runtime, producers.kafkaDown(), subscriptions, sessions.storage(), List.of(statuses, retained));
+                runtime, producers.kafkaDown(), subscriptions, sessions.storage(), List.of(statuses, retained, named));
+        named.follow(subscribing);
 
         var fieldEdges = new FieldEdges(
                 runtime, sessionTopic.peers().registry(), sessions, subscriptions.table(), statuses, generations);
@@ -107,8 +119,9 @@ public final class Edge implements AutoCloseable, HealthCheck {
                         broker,
                         security,
                         sessions,
-                        publishing,
-                        new Interceptors.ForSubscribers(subscribing, statuses, outboxes, Optional.of(fieldEdges))));
+                        new Interceptors.ForPublishers(publishing, devices),
+                        new Interceptors.ForSubscribers(
+                                subscribing, named, statuses, outboxes, Optional.of(fieldEdges))));
         runtime.start();
 
         this.runtime = runtime;
@@ -181,6 +194,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
     public ClientLookup clients(Duration edgeTimeout) {
         return new ClientLookup(
                 clients,
+                devices,
                 new Explanation.Stack(runtime.config().kafka(), runtime.config().topics(), edgeTimeout));
     }
 

@@ -169,7 +169,7 @@ final class SecuredStack implements AutoCloseable {
             producer.send(new ProducerRecord<>(
                             stack.topics.entities(),
                             id.getBytes(StandardCharsets.UTF_8),
-                            Framing.encode(new Entity(1L, List.of(category), null))))
+                            Framing.encode(new Entity(1L, List.of(category), null, List.of()))))
                     .get();
         }
     }

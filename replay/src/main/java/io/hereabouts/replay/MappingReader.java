@@ -100,7 +100,7 @@ final class MappingReader {
         String contentType = root.has("contentType")
                 ? text(root, "contentType", "")
                 : payload instanceof PayloadForm.Json ? "application/json" : null;
-        int qos = Integer.parseInt(one(root, "qos", "1", Set.of("0", "1")));
+        int qos = Integer.parseInt(one(root, "qos", "1", Set.of("0", "1", "2")));
         CsvFormat csv = csv(root);
         if (entity == null || topic == null || time == null || payload == null) {
             return null;

@@ -146,7 +146,7 @@ public final class Replay {
         Location location = r.location();
         return new Publication(
                 r.topic().value(),
-                location == null ? null : new LonLat(location.lon(), location.lat()),
+                location == null ? null : new LonLat(location.lon(), location.lat(), 0f, /* shown= */ true, null),
                 null,
                 r.publicationId(),
                 PUBLISHER,

@@ -179,6 +179,9 @@ final class RowReader implements Readings {
         if (topic.isReserved()) {
             throw new BadLineException(Kind.TOPIC, "topic name '" + topic + "' begins with $");
         }
+        if (name.startsWith(TopicName.NAMED)) {
+            throw new BadLineException(Kind.TOPIC, "topic name '" + topic + "' begins with " + TopicName.NAMED);
+        }
         return topic;
     }
 

@@ -79,7 +79,7 @@ class MappingTest {
     void shouldReportEverythingThatIsWrongAtOnce() {
         InvalidMappingException e = refused(
                 """
-                {"entity": "{id", "topic": "t/#", "qos": 2, "separator": ";;", "encoding": "UTF-16", "decimal": "x",
+                {"entity": "{id", "topic": "t/#", "qos": 3, "separator": ";;", "encoding": "UTF-16", "decimal": "x",
                  "colour": 1, "header": ["id", "id"],
                  "time": {"columns": [], "format": "dd.MM", "zone": "Europe/Berln"},
                  "payload": {"columns": ["v"], "template": "x"}}""");

@@ -60,7 +60,7 @@ class ReplayTest extends InMemoryReplay {
 
         assertThat(sink.sent)
                 .extracting(sent -> sent.publication().getLocation())
-                .containsExactly(new LonLat(13.4, 52.5), null);
+                .containsExactly(new LonLat(13.4, 52.5, 0f, true, null), null);
         assertThat(bad)
                 .satisfiesExactly(
                         line -> assertThat(line).contains(":4 ", "y is null, expected degrees"),

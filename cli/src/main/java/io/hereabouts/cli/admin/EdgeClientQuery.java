@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.cli.common.Plural;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Fetches an edge's report on a client, over HTTP. */
@@ -31,7 +33,14 @@ final class EdgeClientQuery {
      * @param report of the client; JSON's null if there is none
      * @param text the same for a reader, or why there is none
      */
-    record Answer(JsonNode report, String text) {}
+    record Answer(JsonNode report, String text) {
+
+        /** What the edge's devices file makes of the publication; empty if no rule matches. */
+        Optional<RuleReport> deviceRule() {
+            return Optional.ofNullable(report.get("deviceRule"))
+                    .map(rule -> new ObjectMapper().convertValue(rule, RuleReport.class));
+        }
+    }
 
     private EdgeClientQuery() {}
 

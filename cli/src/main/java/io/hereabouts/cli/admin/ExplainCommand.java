@@ -1,6 +1,7 @@
 package io.hereabouts.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.bridge.diagnostics.Explanation.Path;
 import io.hereabouts.bridge.diagnostics.Explanation.Step;
@@ -43,6 +44,9 @@ import picocli.CommandLine.Spec;
         })
 public final class ExplainCommand implements Callable<Integer> {
 
+    private static final String NOT_ROUTED =
+            "expected --entity, --location or --geofence: other messages do not pass a router";
+
     @Mixin
     private SettingsOptions options;
 
@@ -61,7 +65,7 @@ public final class ExplainCommand implements Callable<Integer> {
     @Option(
             names = {"-m", "--message"},
             paramLabel = "TEXT",
-            description = "its payload, for content filters")
+            description = "its payload, for content filters and device rules")
     private String payload = "";
 
     @Option(names = "--topic", paramLabel = "NAME", description = "topic name that is published to; default: any")
@@ -82,7 +86,7 @@ public final class ExplainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         String id = entity;
-        EntityId about = id == null ? null : InputException.checked("", () -> EntityId.of(id));
+        EntityId given = id == null ? null : InputException.checked("", () -> EntityId.of(id));
         Map<String, String> probe = probe();
         String to = topic;
         TopicName name = to == null ? null : InputException.checked("", () -> TopicName.parse(to));
@@ -95,6 +99,20 @@ public final class ExplainCommand implements Callable<Integer> {
                 : edgeHttp;
         URI http = InputException.checked("", () -> EdgeClientQuery.at(address));
         Connections.kafka(settings);
+        EdgeClientQuery.Answer edge = EdgeClientQuery.fetch(http, client, probe);
+        Optional<RuleReport> rule = edge.deviceRule();
+        EntityId about = given != null
+                ? given
+                : rule.map(RuleReport::entity).map(EntityId::of).orElse(null);
+        if (about == null
+                && location == null
+                && geofence == null
+                && rule.map(RuleReport::location).isEmpty()) {
+            throw new InputException(NOT_ROUTED + "; "
+                    + (edge.report().isNull()
+                            ? edge.text()
+                            : "devices.file gives this one neither entity nor location, see 'hereabouts devices try'"));
+        }
         List<Path> paths;
         try {
             Explanation.Stack stack = new Explanation.Stack(
@@ -103,12 +121,11 @@ public final class ExplainCommand implements Callable<Integer> {
         } catch (TimeoutException e) {
             throw new FailedException("Kafka at " + wiring.kafka().bootstrapServers() + ": " + e.getMessage());
         }
-        EdgeClientQuery.Answer edge = EdgeClientQuery.fetch(http, client, probe);
         Explained explained = new Explained(
                 about != null && isUnknown(about, settings, wiring),
                 paths.stream().map(path -> withChecks(path, edge.report())).toList(),
                 edge.report());
-        return findings.report(explained, lines(explained, edge.text()), explained.isDelivered());
+        return findings.report(explained, lines(explained, about, edge), explained.isDelivered());
     }
 
     private Map<String, String> probe() throws InputException {
@@ -126,9 +143,8 @@ public final class ExplainCommand implements Callable<Integer> {
                     "geofence",
                     GeofenceCodec.write(InputException.checked("--geofence: ", () -> GeofenceCodec.readSent(fence))));
         }
-        if (entity == null && at == null && fence == null) {
-            throw new InputException(
-                    "expected --entity, --location or --geofence: other messages do not pass a router");
+        if (entity == null && at == null && fence == null && topic == null) {
+            throw new InputException(NOT_ROUTED);
         }
         Optional.ofNullable(entity).ifPresent(value -> probe.put("entity", value));
         Optional.ofNullable(topic).ifPresent(value -> probe.put("topic", value));
@@ -173,11 +189,12 @@ public final class ExplainCommand implements Callable<Integer> {
         }
     }
 
-    private List<String> lines(Explained explained, String edge) {
-        List<String> lines = new ArrayList<>();
+    private List<String> lines(Explained explained, @Nullable EntityId about, EdgeClientQuery.Answer edge) {
+        List<String> lines =
+                new ArrayList<>(edge.deviceRule().map(RuleReport::lines).orElse(List.of()));
         if (explained.unknownEntity()) {
             lines.add(
-                    "the world has no entity " + entity + ", so it is in no neighborhood; see 'hereabouts world list'");
+                    "the world has no entity " + about + ", so it is in no neighborhood; see 'hereabouts world list'");
         }
         if (explained.subscriptions().isEmpty()) {
             lines.add("client " + client + " has no subscription that publications with an entity may reach:"
@@ -192,7 +209,7 @@ public final class ExplainCommand implements Callable<Integer> {
         if (explained.isDelivered()) {
             lines.add("It goes to the client's edge. What has become of it there:");
         }
-        lines.add(edge);
+        lines.add(edge.text());
         return lines;
     }
 }

@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Formats a received publication. */
 final class PublishFormat {
@@ -21,23 +23,36 @@ final class PublishFormat {
 
     private PublishFormat() {}
 
+    /** Events are always verbose: an exit has no payload. */
     static String text(Mqtt5Publish publish, boolean verbose, UserPropertyNames names) {
         String payload = new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
-        if (!verbose) {
+        List<String> events =
+                values(publish.getUserProperties(), names.detect()).toList();
+        if (!verbose && events.isEmpty()) {
             return payload;
         }
         String entity = property(publish.getUserProperties(), names.entity())
                 .map(id -> " [" + id + "]")
                 .orElse("");
-        return publish.getTopic() + entity + " " + payload;
+        if (events.isEmpty()) {
+            return publish.getTopic() + entity + " " + payload;
+        }
+        String time = property(publish.getUserProperties(), names.eventTime())
+                .map(at -> " at " + at)
+                .orElse("");
+        return String.join(", ", events) + time + ": " + publish.getTopic() + entity
+                + (payload.isEmpty() ? "" : " " + payload);
     }
 
     /** The value of the first user property with this name. */
     static Optional<String> property(Mqtt5UserProperties properties, String name) {
+        return values(properties, name).findFirst();
+    }
+
+    private static Stream<String> values(Mqtt5UserProperties properties, String name) {
         return properties.asList().stream()
                 .filter(property -> property.getName().toString().equals(name))
-                .map(property -> property.getValue().toString())
-                .findFirst();
+                .map(property -> property.getValue().toString());
     }
 
     /** One line of JSON; a payload that is not UTF-8 goes to {@code payloadBase64}. */
@@ -55,6 +70,14 @@ final class PublishFormat {
                 ids.add(value);
             } else if (name.equals(names.geofenceId())) {
                 node.withArrayProperty("geofenceIds").add(value);
+            } else if (name.equals(names.detect()) && value.contains(" ")) {
+                String[] parts = value.split(" ", 2);
+                node.withArrayProperty("events")
+                        .addObject()
+                        .put("event", parts[0])
+                        .put("name", parts[1]);
+            } else if (name.equals(names.eventTime())) {
+                node.put("eventTime", value);
             } else if (name.equals(names.entity())) {
                 node.put("entity", value);
             } else if (name.equals(names.publicationId())) {

@@ -77,6 +77,18 @@ public final class SubCommand implements Callable<Integer> {
     @Option(names = "--content-filter", paramLabel = "CEL", description = "such as 'payload.speed > 50'")
     private @Nullable String contentFilter;
 
+    @Option(
+            names = "--detect",
+            paramLabel = "EVENTS",
+            description = "only these events, separated by commas: enter, exit, inside, dwell, cross")
+    private @Nullable String detect;
+
+    @Option(names = "--dwell", paramLabel = "SECONDS", description = "time from enter to the event dwell")
+    private @Nullable String dwell;
+
+    @Option(names = "--hysteresis", paramLabel = "METRES", description = "how far outside an exit is; default 20")
+    private @Nullable String hysteresis;
+
     @Option(names = "-C", paramLabel = "COUNT", description = "stop after this many publications")
     private int count;
 
@@ -94,7 +106,7 @@ public final class SubCommand implements Callable<Integer> {
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "print the topic name and [entity] before the payload")
+            description = "print the topic name and [entity] before the payload, as for events")
     private boolean verbose;
 
     @Option(names = "--json", description = "print one JSON object per publication")
@@ -272,6 +284,15 @@ public final class SubCommand implements Callable<Integer> {
         }
         if (contentFilter != null) {
             properties = properties.add(names.contentFilter(), DescriptorParser.onOneLine(contentFilter));
+        }
+        if (detect != null) {
+            properties = properties.add(names.detect(), detect);
+        }
+        if (dwell != null) {
+            properties = properties.add(names.dwell(), dwell);
+        }
+        if (hysteresis != null) {
+            properties = properties.add(names.hysteresis(), hysteresis);
         }
         return properties.build();
     }

@@ -134,7 +134,10 @@ public final class ReplayCommand implements Callable<Integer> {
             }
             StackSettings settings = options.load();
             Connections.kafka(settings);
-            return KafkaPublicationSink.open(Settings.kafka(settings), Settings.topics(settings));
+            return KafkaPublicationSink.open(
+                    Settings.kafka(settings),
+                    Settings.topics(settings),
+                    settings.edge().locateEntities().orElse(List.of()));
         }
         for (String useless : List.of("--kafka", "--set", "--config")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(useless)) {

@@ -39,7 +39,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Shows the whole path with a generated city.",
             "Starts the embedded stack, subscribes three neighborhoods and a plain topic filter, publishes readings of the"
-                    + " city's detectors and prints what arrives. Exit code 0 if all that was expected came."
+                    + " city's detectors, lets buses enter and leave a depot, and prints what arrives."
+                    + " Exit code 0 if all that was expected came."
         })
 public final class DemoCommand implements Callable<Integer> {
 

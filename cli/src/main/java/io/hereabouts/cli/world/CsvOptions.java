@@ -40,17 +40,18 @@ final class CsvOptions {
     /**
      * The layout; null if the files are not CSV.
      *
+     * @param areMovingRows whether they are CSV even without a geometry column
      * @throws IllegalArgumentException naming the option that is wrong
      */
     @Nullable
-    CsvLayout layout() {
-        CsvLayout.Place place = place();
+    CsvLayout layout(boolean areMovingRows) {
+        CsvLayout.Place place = place(areMovingRows);
         return place == null
                 ? null
                 : new CsvLayout(place, separator, decimalComma, Charset.forName(encoding), multiline);
     }
 
-    private CsvLayout.@Nullable Place place() {
+    private CsvLayout.@Nullable Place place(boolean areMovingRows) {
         if (wkt != null && (lon != null || lat != null)) {
             throw new IllegalArgumentException("--wkt and --lon with --lat: expected one of them");
         }
@@ -58,7 +59,7 @@ final class CsvOptions {
             return new CsvLayout.Wkt(wkt);
         }
         if (lon == null && lat == null) {
-            return null;
+            return areMovingRows ? new CsvLayout.Nowhere() : null;
         }
         if (lon == null || lat == null) {
             throw new IllegalArgumentException("--lon and --lat belong together");

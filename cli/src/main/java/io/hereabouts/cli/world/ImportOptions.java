@@ -93,6 +93,9 @@ final class ImportOptions {
     @Option(names = "--repair", description = "repair invalid geometries as far as that is possible; they are counted")
     private boolean repair;
 
+    @Option(names = "--moving", description = "take rows without geometry: vehicles, which say where they are")
+    private boolean moving;
+
     @Spec
     private CommandSpec spec;
 
@@ -135,10 +138,10 @@ final class ImportOptions {
             if (layer != null && query.isGiven()) {
                 throw new InputException("--layer has no effect with --sql");
             }
-            CsvLayout layout = csv.layout();
+            CsvLayout layout = csv.layout(moving && files.stream().allMatch(FileFormats::isNamedCsv));
             CategoryRule categories = categories(layout);
             ImportRules rules =
-                    new ImportRules(new IdRule(id, idPrefix, numberIds), categories, duplicateIds.rule, repair);
+                    new ImportRules(new IdRule(id, idPrefix, numberIds), categories, duplicateIds.rule, repair, moving);
             if (query.isGiven()) {
                 return List.of(query.query(rules));
             }

@@ -128,11 +128,20 @@ public final class ResolveCommand implements Callable<Integer> {
         } else {
             for (int i = 0; i < stages.size(); i++) {
                 String selected = descriptor.select().contains(i) ? ", selected" : "";
-                out.println("stage " + i + ": " + Plural.entities(stages.get(i).size()) + selected);
+                String entities = Plural.entities(stages.get(i).size());
+                if (descriptor.stages().get(i).moving()) {
+                    entities = "moving, " + (descriptor.takesAnyEntity() ? "any publication" : entities)
+                            + " if located as it demands (references: "
+                            + resolution.movingReferences().size() + ")";
+                }
+                out.println("stage " + i + ": " + entities + selected);
                 stages.get(i).forEach(id -> out.println("  " + id));
             }
             out.println("neighborhood " + descriptor.id() + ": "
-                    + Plural.entities(resolution.selected().size()) + ", world version " + resolution.worldVersion());
+                    + (descriptor.takesAnyEntity()
+                            ? "any entity"
+                            : Plural.entities(resolution.selected().size())) + ", world version "
+                    + resolution.worldVersion());
         }
     }
 

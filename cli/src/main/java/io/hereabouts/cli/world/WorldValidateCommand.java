@@ -75,7 +75,8 @@ final class WorldValidateCommand implements Callable<Integer> {
         try (WorldSource world = Connections.world(settings, Wiring.of(settings));
                 ImportProgressBar bar = new ImportProgressBar(spec.commandLine().getErr())) {
             world.world().scan(entity -> {
-                Optional<String> problem = GeometryRules.problem(entity.geometry());
+                Optional<String> problem =
+                        entity.hasGeometry() ? GeometryRules.problem(entity.geometry()) : Optional.empty();
                 counts[problem.isPresent() ? 1 : 0]++;
                 problem.ifPresent(reason ->
                         bar.bad("world", new Feature.Bad("entity", entity.id().value(), false, reason)));

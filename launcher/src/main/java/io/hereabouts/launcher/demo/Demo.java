@@ -41,7 +41,7 @@ import org.locationtech.jts.geom.Point;
 
 /**
  * Subscribes three neighborhoods of a made-up city and a plain topic filter, lets its detectors publish, prints what
- * arrives, and compares it with what a brute-force oracle expects.
+ * arrives, and compares it with what a brute-force oracle expects. Meanwhile {@link DemoBuses} drive.
  */
 public final class Demo {
 
@@ -104,10 +104,17 @@ public final class Demo {
             });
             print.accept("subscribed " + subscriber.subscription().client());
         }
-        publish(duration, end, oracle, guarantees);
+        DemoBuses buses = new DemoBuses(city, host, port);
+        buses.start(print);
+        DemoBuses.Totals events;
+        try {
+            publish(duration, end, oracle, guarantees);
+        } finally {
+            events = buses.stop(IDLE_TIMEOUT);
+        }
         awaitDeliveries();
         subscribers.forEach(DemoSubscriber::stop);
-        return report(guarantees);
+        return report(guarantees, events);
     }
 
     private Circle aroundTheCenter() {
@@ -202,7 +209,7 @@ public final class Demo {
         return subscribers.stream().mapToLong(DemoSubscriber::delivered).sum();
     }
 
-    private boolean report(Guarantees guarantees) {
+    private boolean report(Guarantees guarantees, DemoBuses.Totals events) {
         for (Counter counter :
                 metrics.find("hereabouts.edge.dropped").tag("qos", "1").counters()) {
             if (counter.count() > 0) {
@@ -220,8 +227,13 @@ public final class Demo {
                     expected.getOrDefault(s.subscription().client(), 0L),
                     s.delivered()));
         }
+        print.accept(String.format(
+                "%-12s %9d %9d %9d", DemoBuses.SUBSCRIBER, events.published(), events.expected(), events.delivered()));
         print.accept("dropped by reason: " + (totals.droppedTotal() == 0 ? "none" : totals));
-        List<String> violations = guarantees.violations();
+        List<String> violations = new ArrayList<>(guarantees.violations());
+        if (!events.isExact()) {
+            violations.add("the depot's events differ from where the buses drove");
+        }
         violations.forEach(print);
         print.accept(violations.isEmpty() ? "all invariants hold" : "invariants are VIOLATED");
         return violations.isEmpty();

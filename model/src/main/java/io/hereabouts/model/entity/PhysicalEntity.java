@@ -3,18 +3,22 @@ package io.hereabouts.model.entity;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
 
 /**
  * A physical entity of the world model: a road segment, a building, a zone. The geometry is lon/lat WGS 84 and must not
  * be changed after it was handed over.
  *
  * @param id unique in the world
- * @param geometry valid and not empty; imports check that
+ * @param geometry valid and not empty, which imports check; or {@link #NO_GEOMETRY}
  * @param categories at least one, sorted
  * @param properties what else is known of it; no neighborhood depends on them
  */
 public record PhysicalEntity(
         EntityId id, Geometry geometry, SortedSet<Category> categories, EntityProperties properties) {
+
+    /** That of a moving entity, of which only its publications say where it is: GEOMETRYCOLLECTION EMPTY. */
+    public static final Geometry NO_GEOMETRY = new GeometryFactory().createGeometryCollection();
 
     public PhysicalEntity {
         if (categories.isEmpty()) {
@@ -31,6 +35,11 @@ public record PhysicalEntity(
     /** The same entity with these properties instead. */
     public PhysicalEntity with(EntityProperties others) {
         return new PhysicalEntity(id, geometry, categories, others);
+    }
+
+    /** False if it has {@link #NO_GEOMETRY}. */
+    public boolean hasGeometry() {
+        return !geometry.isEmpty();
     }
 
     /** True if one of the entity's categories is selected by {@code category}. */

@@ -4,19 +4,23 @@ import java.util.List;
 import org.locationtech.jts.geom.Envelope;
 
 /** A fixed part of the Earth's surface, with its border. Immutable and thread-safe, with value equality. */
-public sealed interface Area extends Geofence permits Circle, Polygons {
+public sealed interface Area extends Geofence permits Circle, Polygons, StageArea, Intersection {
 
     /** Whether the location is inside or on the border. */
     boolean covers(Location location);
 
     /**
-     * Whether the location is covered, or at most so far from the area.
+     * Whether the location is covered, or at most so far from the area. An area that is made of several conditions
+     * gives each of them that margin, and so may say true for a location that is farther.
      *
      * @param metres geodesic, finite and not negative
      */
     boolean isNear(Location location, double metres);
 
-    /** Whether the line between two locations meets the area. It is straight in lon/lat, the short way round. */
+    /**
+     * Whether the line between two locations meets the area. It is straight in lon/lat, the short way round. An area
+     * that is made of several conditions may miss a passage of less than 2 m, or than 1/128 of the line.
+     */
     boolean isCrossedBy(Location from, Location to);
 
     /** One or two boxes in lon/lat, within ±180 and ±90, that together hold every location that it covers. */

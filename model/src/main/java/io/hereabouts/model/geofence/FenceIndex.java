@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.algorithm.RectangleLineIntersector;
 import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.LineSegment;
 
 /**
  * Finds the areas that may cover a location: a hierarchical grid. A box is listed in the cells that it meets, at most
@@ -87,6 +89,22 @@ public final class FenceIndex<T> {
             entries[size] = null;
         }
 
+        @SuppressWarnings("unchecked") // only #add stores values
+        void scan(LineSegment line, Consumer<T> each) {
+            for (int slot = 0; slot < size; slot++) {
+                int at = slot * BOUNDS;
+                // one step wider, for the rounding
+                if (meets(
+                        line,
+                        (bounds[at] - 1) / STEPS,
+                        (bounds[at + 1] + 1) / STEPS,
+                        (bounds[at + 2] - 1) / STEPS,
+                        (bounds[at + 3] + 1) / STEPS)) {
+                    each.accept((T) Objects.requireNonNull(values[slot]));
+                }
+            }
+        }
+
         /** Tests 64 boxes at a time without a branch, since the processor could not predict one. */
         @SuppressWarnings("unchecked") // only #add stores values
         void scan(int lon, int lat, Consumer<T> each) {
@@ -163,6 +181,56 @@ public final class FenceIndex<T> {
                 }
             }
         }
+    }
+
+    /**
+     * Visits the values of all areas that the straight line between the locations meets, and of some others; some more
+     * than once. Reads the cells along the line, or all cells if those are fewer.
+     */
+    public void forEachCandidate(Location from, Location to, Consumer<T> each) {
+        Location west = from.lon() <= to.lon() ? from : to;
+        Location east = from.lon() <= to.lon() ? to : from;
+        double width = east.lon() - west.lon();
+        double degrees = width + Math.abs(east.lat() - west.lat());
+        for (int level = Grid.FINEST; level >= 0; level--) {
+            if (cellsOfLevel[level] == 0) {
+                continue;
+            }
+            if (width > 180 || degrees / 360 * (1 << level) > cells.size()) {
+                // over the antimeridian, the line is at both ends of the map
+                double wrap = width > 180 ? 360 : 0;
+                for (double shift : width > 180 ? List.of(0.0, wrap) : List.of(0.0)) {
+                    LineSegment line =
+                            new LineSegment(west.lon() + shift, west.lat(), east.lon() - wrap + shift, east.lat());
+                    cells.values().forEach(cell -> cell.scan(line, each));
+                }
+                return;
+            }
+            scan(west, east, level, each);
+        }
+    }
+
+    private void scan(Location west, Location east, int level, Consumer<T> each) {
+        LineSegment line = new LineSegment(west.lon(), west.lat(), east.lon(), east.lat());
+        double slope = (east.lat() - west.lat()) / (east.lon() - west.lon());
+        int last = Grid.column(east.lon(), level);
+        int entered = Grid.row(west.lat(), level);
+        for (int column = Grid.column(west.lon(), level); column <= last; column++) {
+            double border = Math.max(west.lon(), Math.min(east.lon(), (column + 1) * 360.0 / (1 << level) - 180));
+            int left = Grid.row(column == last ? east.lat() : west.lat() + slope * (border - west.lon()), level);
+            for (int row = Math.min(entered, left); row <= Math.max(entered, left); row++) {
+                Cell<T> cell = cells.get(Grid.key(level, column, row));
+                if (cell != null) {
+                    cell.scan(line, each);
+                }
+            }
+            entered = left;
+        }
+    }
+
+    private static boolean meets(LineSegment line, double west, double east, double south, double north) {
+        Envelope box = new Envelope(west, east, south, north);
+        return box.intersects(line.p0, line.p1) && new RectangleLineIntersector(box).intersects(line.p0, line.p1);
     }
 
     private static int steps(double degrees) {

@@ -23,10 +23,18 @@ public sealed interface Geofence permits Area, Geofence.Around, Geofence.OfEntit
         }
     }
 
-    /** The geometry that a physical entity has in the world model. */
-    record OfEntity(EntityId entity) implements Geofence {
+    /**
+     * The geometry that a physical entity has in the world model.
+     *
+     * @param id of the neighborhood without members by which an edge asks for it
+     */
+    record OfEntity(EntityId entity, NeighborhoodId id) implements Geofence {
 
         private static final String PREFIX = "ENTITY (";
+
+        public OfEntity(EntityId entity) {
+            this(entity, NeighborhoodId.ofCanonical(text(entity)));
+        }
 
         /** The one that has this {@link #canonicalText}; empty for another text, such as a descriptor. */
         public static Optional<OfEntity> ofCanonical(String text) {
@@ -37,12 +45,11 @@ public sealed interface Geofence permits Area, Geofence.Around, Geofence.OfEntit
 
         /** What stands in the place of a descriptor when an edge asks the resolver for the geometry. */
         public String canonicalText() {
-            return PREFIX + entity.value() + ")";
+            return text(entity);
         }
 
-        /** The neighborhood without members by which it asks. */
-        public NeighborhoodId id() {
-            return NeighborhoodId.ofCanonical(canonicalText());
+        private static String text(EntityId entity) {
+            return PREFIX + entity.value() + ")";
         }
     }
 }

@@ -3,7 +3,9 @@ package io.hereabouts.model.geometry;
 import io.hereabouts.model.entity.Antimeridian;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Relation;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Dimension;
 import org.locationtech.jts.geom.Geometry;
@@ -70,12 +72,42 @@ public final class PreparedReference {
         });
     }
 
+    /** False only if the condition has the other value everywhere within so many metres of a point. */
+    boolean mayBe(boolean value, Condition condition, Geometry point, double metres) {
+        if (condition instanceof Condition.Not not) {
+            return mayBe(!value, not.negated(), point, metres);
+        }
+        if (condition instanceof Condition.Related related) {
+            return isRelated(point, related) == value || mayChange(!value, related, point, metres);
+        }
+        boolean isAnd = condition instanceof Condition.And;
+        List<Condition> parts = isAnd ? ((Condition.And) condition).all() : ((Condition.Or) condition).any();
+        Predicate<Condition> test = part -> mayBe(value, part, point, metres);
+        return isAnd == value ? parts.stream().allMatch(test) : parts.stream().anyMatch(test);
+    }
+
+    /** The relation of a point changes only at the outline, or at its distance outside of that. */
+    private boolean mayChange(boolean holds, Condition.Related related, Geometry point, double metres) {
+        double distance = related.distance();
+        if (!holds || distance == 0) {
+            return isOutlineWithin(point, distance + metres);
+        }
+        return isRelated(point, Relation.INTERSECTS)
+                ? metres > distance && isOutlineWithin(point, metres - distance)
+                : metres > distance || !isOutlineWithin(point, distance - metres);
+    }
+
     /** Whether a point is at most so many metres from the reference's points, lines or rings. */
     public boolean isOutlineWithin(Geometry point, double metres) {
         return proximity().isWithin(point, metres);
     }
 
     private boolean isRelated(Geometry candidate, Condition.Related related) {
+        if (candidate.isEmpty() || geometry.isEmpty()) {
+            // what has no place is far from everything
+            Locality locality = Locality.of(related);
+            return locality.bounded() && locality.elsewhere();
+        }
         return switch (related.relation()) {
             case RELATE -> matches(candidate, String.valueOf(related.pattern()));
             case DWITHIN ->

@@ -15,6 +15,9 @@ import java.util.stream.IntStream;
  */
 final class Canonical {
 
+    /** Cannot be part of a string, in which quotes are escaped. */
+    static final String MOVING = "\"moving\":true,";
+
     private static final int MAX_DIGITS = 40;
 
     private Canonical() {}
@@ -36,7 +39,8 @@ final class Canonical {
                 s.from().stream().distinct().sorted().toList(),
                 withoutCovered(s.categories()),
                 s.where().accept(NORMAL),
-                s.match());
+                s.match(),
+                s.moving());
     }
 
     private static List<Category> withoutCovered(List<Category> categories) {
@@ -144,10 +148,15 @@ final class Canonical {
         if (!s.from().isEmpty()) {
             out.append("\"from\":").append(numbers(s.from())).append(',');
         }
-        out.append(s.categories().stream()
-                .map(c -> quoted(c.path()))
-                .collect(Collectors.joining(",", "\"categories\":[", "]")));
-        out.append(",\"where\":").append(s.where().accept(TEXT));
+        if (s.moving()) {
+            out.append(MOVING);
+        }
+        if (!s.categories().isEmpty()) {
+            out.append(s.categories().stream()
+                    .map(c -> quoted(c.path()))
+                    .collect(Collectors.joining(",", "\"categories\":[", "],")));
+        }
+        out.append("\"where\":").append(s.where().accept(TEXT));
         if (s.match() != Quantifier.ANY) {
             out.append(",\"match\":").append(quoted(s.match().word()));
         }

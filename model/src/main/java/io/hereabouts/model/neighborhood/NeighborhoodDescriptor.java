@@ -1,6 +1,7 @@
 package io.hereabouts.model.neighborhood;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A neighborhood as a subscriber describes it: stages, and which of them enter the result. Make one with
@@ -32,5 +33,20 @@ public record NeighborhoodDescriptor(List<Stage> stages, List<Integer> select) {
     /** The identity: equal for descriptors that are the same neighborhood. */
     public NeighborhoodId id() {
         return NeighborhoodId.ofCanonical(canonicalText());
+    }
+
+    /** The moving stage, if there is one: it is the last, and the only one that is selected. */
+    public Optional<Stage> movingStage() {
+        return Optional.of(stages.get(stages.size() - 1)).filter(Stage::moving);
+    }
+
+    /** Whether it ends in a moving stage without categories, which takes publications about any entity, or none. */
+    public boolean takesAnyEntity() {
+        return movingStage().filter(stage -> stage.categories().isEmpty()).isPresent();
+    }
+
+    /** Whether this is the {@link #canonicalText} of a descriptor with a moving stage. */
+    public static boolean isMoving(String text) {
+        return text.startsWith("{") && text.contains(Canonical.MOVING);
     }
 }

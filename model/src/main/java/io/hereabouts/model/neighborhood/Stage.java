@@ -11,15 +11,31 @@ import java.util.List;
  *
  * @param references references of its own; may be empty if {@code from} is not
  * @param from indexes of earlier stages whose results are references too
- * @param categories at least one; several mean OR
+ * @param categories several mean OR; at least one, unless it is moving
+ * @param moving whether {@code where} tests the location of each publication in place of an entity's geometry
  */
 public record Stage(
-        List<Reference> references, List<Integer> from, List<Category> categories, Condition where, Quantifier match) {
+        List<Reference> references,
+        List<Integer> from,
+        List<Category> categories,
+        Condition where,
+        Quantifier match,
+        boolean moving) {
 
     public Stage {
         references = List.copyOf(references);
         from = List.copyOf(from);
         categories = List.copyOf(categories);
+    }
+
+    /** One that is not moving. */
+    public Stage(
+            List<Reference> references,
+            List<Integer> from,
+            List<Category> categories,
+            Condition where,
+            Quantifier match) {
+        this(references, from, categories, where, match, false);
     }
 
     /** The entities among its own references, in their order. */

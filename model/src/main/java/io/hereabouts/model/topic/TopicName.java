@@ -7,6 +7,9 @@ package io.hereabouts.model.topic;
  */
 public record TopicName(String value) {
 
+    /** Prefix of the topics of named subscriptions. Nobody may publish below it. */
+    public static final String NAMED = "hereabouts/in/";
+
     public TopicName {
         TopicSyntax.check(value, "topic name");
         for (int i = 0; i < value.length(); i++) {

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.config;
 
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.KafkaConnection;
@@ -51,15 +52,23 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
      *
      * @param sessions directory in which the broker persists messages without entity; empty: in memory
      * @param maxPacket largest packet that a client may send, in bytes
-     * @param security empty: everybody may do everything
      */
     public record Mqtt(
             Listeners listeners,
             Optional<Path> sessions,
             int maxPacket,
             DescriptorLimits descriptors,
-            Optional<SecuritySettings> security,
-            UserPropertyNames names) {}
+            RuleFiles files,
+            UserPropertyNames names) {
+
+        /** Empty: everybody may do everything. */
+        public Optional<SecuritySettings> security() {
+            return files.security();
+        }
+    }
+
+    /** The files that the edge reloads while it runs. */
+    public record RuleFiles(Optional<SecuritySettings> security, Optional<DevicesSettings> devices) {}
 
     /**
      * Timeouts and intervals, each at least 1 ms.
@@ -100,7 +109,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
      * @param qos0Bytes of QoS 0 publications that may be in flight to Kafka
      * @param retainedBytes memory for retained publications
      * @param strictEntities whether a publication about an entity that the world does not have is refused
-     * @param locationMaxAge for how long after its receipt the location of a client counts; empty: for ever
      */
     public record Publish(
             int maxPayload,
@@ -108,7 +116,15 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             long retainedBytes,
             boolean strictEntities,
             BridgedTopics bridged,
-            Optional<Duration> locationMaxAge) {}
+            Locations locations) {}
+
+    /**
+     * Where publications are that have no location of their own.
+     *
+     * @param entities categories whose point entities locate the publications about them
+     * @param maxAge for how long after its receipt the location of a client counts; empty: for ever
+     */
+    public record Locations(List<Category> entities, Optional<Duration> maxAge) {}
 
     /** @throws IllegalArgumentException with everything that is wrong, named by its setting where it has one */
     public EdgeConfig {
@@ -117,6 +133,10 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         mqtt.security().ifPresent(s -> {
             positive(problems, "security.reload", s.reload());
             check(problems, Files.isReadable(s.file()), "security.file", s.file(), "a file that can be read");
+        });
+        mqtt.files().devices().ifPresent(d -> {
+            positive(problems, "security.reload", d.reload());
+            check(problems, Files.isReadable(d.file()), "devices.file", d.file(), "a file that can be read");
         });
         between(problems, "mqtt.max-packet", mqtt.maxPacket(), MIN_PACKET, MAX_PACKET);
 
@@ -139,7 +159,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         between(problems, "edge.max-payload", publish.maxPayload(), 1, MAX_PAYLOAD);
         atLeast(problems, "qos0Bytes", publish.qos0Bytes(), 1);
         atLeast(problems, "edge.retained-bytes", publish.retainedBytes(), 0);
-        publish.locationMaxAge().ifPresent(age -> positive(problems, "edge.location-max-age", age));
+        publish.locations().maxAge().ifPresent(age -> positive(problems, "edge.location-max-age", age));
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("; ", problems));
         }
@@ -188,6 +208,10 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
                 .descriptors(Settings.descriptorLimits(settings))
                 .bridge(bridged(settings))
                 .security(security(settings))
+                .devices(settings.devices()
+                        .file()
+                        .map(file ->
+                                new DevicesSettings(file, settings.security().reload())))
                 .publishTimeout(settings.edge().publishTimeout())
                 .subscribeTimeout(settings.edge().subscribeTimeout())
                 // in time before a resolver removes the silent edge
@@ -201,6 +225,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
                 .maxPayload(settings.edge().maxPayload())
                 .retainedBytes(settings.edge().retainedBytes())
                 .strictEntities(settings.edge().strictEntities())
+                .locateEntities(settings.edge().locateEntities().orElse(List.of()))
                 .propertyPrefix(settings.mqtt().propertyPrefix().orElse(""))
                 .locationMaxAge(settings.edge().locationMaxAge());
     }
@@ -271,6 +296,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
 
         private DescriptorLimits descriptors = DescriptorLimits.DEFAULT;
         private Optional<SecuritySettings> security = Optional.empty();
+        private Optional<DevicesSettings> devices = Optional.empty();
         private Duration publishTimeout = Duration.ofSeconds(10);
         private Duration subscribeTimeout = Duration.ofSeconds(15);
         private Duration retry = Duration.ofSeconds(2);
@@ -287,6 +313,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         private long qos0Bytes = 16L << 20;
         private long retainedBytes = 64L << 20;
         private boolean strictEntities;
+        private List<Category> locateEntities = List.of();
         private UserPropertyNames names = UserPropertyNames.DEFAULT;
         private Optional<Duration> locationMaxAge = Optional.empty();
         private BridgedTopics bridged = BridgedTopics.NONE;
@@ -323,6 +350,11 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
 
         public Builder security(Optional<SecuritySettings> value) {
             security = value;
+            return this;
+        }
+
+        public Builder devices(Optional<DevicesSettings> value) {
+            devices = value;
             return this;
         }
 
@@ -401,6 +433,11 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return this;
         }
 
+        public Builder locateEntities(List<Category> value) {
+            locateEntities = List.copyOf(value);
+            return this;
+        }
+
         public Builder strictEntities(boolean value) {
             strictEntities = value;
             return this;
@@ -426,10 +463,16 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return new EdgeConfig(
                     edge,
                     cluster,
-                    new Mqtt(listeners, sessions, maxPacket, descriptors, security, names),
+                    new Mqtt(listeners, sessions, maxPacket, descriptors, new RuleFiles(security, devices), names),
                     new Timing(publishTimeout, subscribeTimeout, retry, heartbeat, reconcile, adoptAfter),
                     new Queues(window, queueMessages, queueBytes, bufferBytes, discardOldest, disconnectSlow),
-                    new Publish(maxPayload, qos0Bytes, retainedBytes, strictEntities, bridged, locationMaxAge));
+                    new Publish(
+                            maxPayload,
+                            qos0Bytes,
+                            retainedBytes,
+                            strictEntities,
+                            bridged,
+                            new Locations(locateEntities, locationMaxAge)));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.AppliedPositions;
@@ -8,12 +9,15 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.mqtt.DropReason;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +94,7 @@ final class CatchUp {
     /** To be called after the session's subscriptions are restored; {@link #advance} has to follow. */
     void add(Outbox outbox) {
         sessions.catchingUp(outbox.client, true);
+        outbox.progress.resumedAt = outboxes.clock.millis();
         unready.put(outbox, new Reader(outbox, consumed.getAsLong()));
     }
 
@@ -245,16 +250,34 @@ final class CatchUp {
         readers.forEach(outbox -> outbox.progress.offset = Math.max(outbox.progress.offset, offset));
     }
 
-    /** QoS 0 is not kept, and the members of groups are chosen by the consumer alone. */
+    /**
+     * The members of groups are chosen by the consumer alone, and QoS 0 comes from there. But a session with events gets that
+     * here too, if it cannot have had it.
+     */
     private void offer(Routed routed, Set<Outbox> readers) {
         long now = outboxes.clock.millis();
         List<Long> handles = routed.delivery().getHandles();
-        for (Recipient recipient :
-                outboxes.fanOut.expand(handles, routed.message(), client -> readers.contains(outboxes.of(client)))) {
-            Outbox outbox = outboxes.of(recipient.client());
-            if (recipient.qos() > 0 && recipient.group() == null && outbox != null && outbox.progress.accept(routed)) {
+        Predicate<String> reads = client -> readers.contains(outboxes.of(client));
+        Map<String, Boolean> accepted = new HashMap<>();
+        Predicate<String> isNew = client -> accepted.computeIfAbsent(
+                client, first -> outboxOf(client).progress.accept(routed));
+        List<Detected> events = outboxes.fanOut.detect(handles, routed, reads.and(isNew));
+        for (Recipient recipient : outboxes.fanOut.expand(handles, routed.message(), reads, events)) {
+            Outbox outbox = outboxOf(recipient.client());
+            if (recipient.group() != null
+                    || (recipient.qos() == 0 && !outbox.detectsEvents())
+                    || !isNew.test(outbox.client)) {
+                continue;
+            }
+            if (recipient.qos() == 0 && routed.ref().appendedAt() <= outbox.progress.resumedAt) {
+                outboxes.dropped(outbox.client, 0, DropReason.OFFLINE);
+            } else {
                 outboxes.offer(outbox, recipient, routed.ref(), routed.message(), now);
             }
         }
+    }
+
+    private Outbox outboxOf(String reader) {
+        return Objects.requireNonNull(outboxes.of(reader));
     }
 }

@@ -12,7 +12,7 @@ import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.FilterPosition;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Resolved;
-import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.kafka.ConsumerLag;
 import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.kafka.TopicReader;
@@ -66,11 +66,11 @@ public final class DeliveryConsumer {
     /** A record other than a delivery, and the area in it: that is indexed here, and not on the edge's thread. */
     private record Answer(SpecificRecord record, @Nullable Area area) {
         static Answer of(SpecificRecord record) throws UndecodableException {
-            ByteBuffer wkb = record instanceof Resolved resolved
+            ByteBuffer area = record instanceof Resolved resolved
                     ? resolved.getArea()
                     : record instanceof NeighborhoodStatus status ? status.getArea() : null;
             try {
-                return new Answer(record, wkb == null ? null : GeofenceCodec.readWkb(wkb));
+                return new Answer(record, area == null ? null : AreaCodec.read(area));
             } catch (IllegalArgumentException e) {
                 throw new UndecodableException("area: " + e.getMessage());
             }

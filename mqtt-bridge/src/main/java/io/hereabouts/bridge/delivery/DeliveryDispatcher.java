@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.event.Detected;
+import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.schemas.avro.Delivery;
@@ -58,6 +60,15 @@ public final class DeliveryDispatcher {
         return outboxes;
     }
 
+    public Events events() {
+        return outboxes.fanOut.events;
+    }
+
+    /** The offset up to which the outbox has been offered its copies. */
+    public long offsetOf(Outbox outbox) {
+        return outbox.progress.position(position).offset();
+    }
+
     public DeliveryLog logs() {
         return logs;
     }
@@ -79,7 +90,8 @@ public final class DeliveryDispatcher {
             handles = interceptor.intercept(
                     routed, handles, isOfThisRun && routed.message().hops() == 0, now);
         }
-        List<Recipient> recipients = outboxes.fanOut.expand(handles, routed.message());
+        List<Detected> events = outboxes.fanOut.detect(handles, routed, client -> isNext(outboxes.of(client), routed));
+        List<Recipient> recipients = outboxes.fanOut.expand(handles, routed.message(), client -> true, events);
         if (recipients.isEmpty() && handles.size() == delivery.getHandles().size()) {
             outboxes.metrics.ignored("no_subscription");
         }
@@ -102,10 +114,14 @@ public final class DeliveryDispatcher {
         if (recipient.group() != null) {
             return true;
         }
-        if (recipient.qos() == 0) {
+        if (recipient.qos() == 0 && !outbox.detectsEvents()) {
             return outbox.progress.acceptsLive(routed);
         }
-        return !outbox.isCatchingUp() && outbox.progress.accept(routed);
+        return isNext(outbox, routed);
+    }
+
+    private static boolean isNext(@Nullable Outbox outbox, Routed routed) {
+        return outbox != null && !outbox.isCatchingUp() && outbox.progress.accept(routed);
     }
 
     /** Ends a batch of records. */

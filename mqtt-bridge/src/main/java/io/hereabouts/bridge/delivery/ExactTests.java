@@ -12,6 +12,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,38 +66,62 @@ final class ExactTests {
         Constraint constraint = subscription.constraint();
         Area area = table.areaOf(subscription);
         Location location = message.location();
-        if (constraint.geofence() != null && (area == null || location == null)) {
+        if (constraint.isFenced() && (area == null || location == null)) {
             return false;
         }
         if (constraint.contentFilter() == null && (area == null || area.isCheap())) {
             return covers(area, location);
         }
+        return meets(subscription, message, area);
+    }
+
+    /** Whether the message meets the subscription's content filter, wherever it is. */
+    boolean passes(Subscription subscription, Message message) {
+        return subscription.constraint().contentFilter() == null || meets(subscription, message, null);
+    }
+
+    private boolean meets(Subscription subscription, Message message, @Nullable Area area) {
         select(message);
-        ContentFilter filter = constraint.contentFilter();
+        ContentFilter filter = subscription.constraint().contentFilter();
         if (filter != null) {
             content(message).prepare(filter);
         }
+        return charged(
+                subscription.client(),
+                subscription.options().qos(),
+                message,
+                () -> covers(area, message.location()) && isTrue(filter, message));
+    }
+
+    /** Detects the events of a message, unless the client has used up its time. */
+    void detect(String client, Message message, Runnable detection) {
+        select(message);
+        charged(client, message.publication().getQos(), message, () -> {
+            detection.run();
+            return true;
+        });
+    }
+
+    private boolean charged(String client, int qos, Message message, BooleanSupplier test) {
         long begin = nanos.getAsLong();
-        Account account = account(subscription.client(), begin);
+        Account account = account(client, begin);
         if (!account.budget.isAvailable(begin)) {
             if (account.lastDropped != messages) {
                 account.lastDropped = messages;
                 metrics.dropped(
                         DropReason.TOO_COSTLY,
-                        Math.min(
-                                subscription.options().qos(),
-                                message.publication().getQos()));
+                        Math.min(qos, message.publication().getQos()));
                 log.dropped(
-                        subscription.client(),
+                        client,
                         DropReason.TOO_COSTLY,
                         "its geofences and content filters take too long",
                         TimeUnit.NANOSECONDS.toMillis(begin));
             }
             return false;
         }
-        boolean meets = covers(area, location) && passes(filter, message);
+        boolean result = test.getAsBoolean();
         account.budget.spend(nanos.getAsLong() - begin);
-        return meets;
+        return result;
     }
 
     @SuppressWarnings("ReferenceEquality") // the same delivery
@@ -125,7 +150,7 @@ final class ExactTests {
         return area == null || (location != null && area.covers(location));
     }
 
-    private boolean passes(@Nullable ContentFilter filter, Message message) {
+    private boolean isTrue(@Nullable ContentFilter filter, Message message) {
         if (filter == null) {
             return true;
         }

@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.event.Detected;
+import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -9,8 +11,6 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Finds the clients that get a publication, from the neighborhoods and regions that it matched: one copy for each
@@ -33,9 +32,7 @@ public final class FanOut {
     /** Up to so many subscriptions are tested without asking where clients are. */
     private static final int FEW = 32;
 
-    private static final Comparator<Subscription> BY_STRENGTH = Comparator.comparing(
-            Subscription::options,
-            Comparator.comparingInt(Subscription.Options::qos).thenComparing(Subscription.Options::retainAsPublished));
+    final Events events;
 
     private final SubscriptionTable table;
     private final SessionTable sessions;
@@ -48,22 +45,30 @@ public final class FanOut {
         this.sessions = sessions;
         this.metrics = metrics;
         this.tests = new ExactTests(table, metrics, nanos);
+        this.events = new Events(metrics, Events.MAX_BYTES);
+        table.addListener(events);
     }
 
     /**
-     * The copies, in no particular order. Of a group that shares a subscription, one member gets a copy, besides any
+     * The copies, without events. Of a group that shares a subscription, one member gets a copy, besides any
      * other copy that it gets (MQTT 5.0 §4.8.2). {@link Rendezvous} chooses the member by the entity, or by the
      * publication if it has none, among those that are connected if there are any.
      *
      * @param handles of the neighborhoods and groups that routers have matched
-     *
      */
     public List<Recipient> expand(List<Long> handles, Message message) {
-        return expand(handles, message, client -> true);
+        return expand(handles, message, client -> true, List.of());
     }
 
-    /** The same for some clients only. */
-    List<Recipient> expand(List<Long> handles, Message message, Predicate<String> clients) {
+    /** The copies for one client, with the events that the delivery causes for it. */
+    public List<Recipient> expand(List<Long> handles, Routed routed, String client) {
+        return expand(handles, routed.message(), name -> true, detect(handles, routed, client::equals)).stream()
+                .filter(each -> each.client().equals(client))
+                .toList();
+    }
+
+    /** The same for some clients only, and with events. */
+    List<Recipient> expand(List<Long> handles, Message message, Predicate<String> clients, List<Detected> detected) {
         Publication publication = message.publication();
         List<Subscription> unshared = new ArrayList<>();
         List<Recipient> recipients = new ArrayList<>();
@@ -75,21 +80,52 @@ public final class FanOut {
                 }
             });
             if (!members.isEmpty()) {
-                recipients.add(recipient(ofChosenMember(members, message), publication.getQos()));
+                recipients.add(Recipients.of(ofChosenMember(members, message), publication.getQos()));
             }
         }
-        Map<String, List<Subscription>> overlapping = new LinkedHashMap<>();
+        Map<String, Recipients> overlapping = new LinkedHashMap<>();
         for (Subscription subscription : unshared) {
-            if (unshared.size() == 1 || table.countOf(subscription.client()) == 1) {
-                recipients.add(recipient(subscription, publication.getQos(), retain(subscription)));
+            if ((unshared.size() == 1 && detected.isEmpty()) || table.countOf(subscription.client()) == 1) {
+                recipients.add(Recipients.of(subscription, publication.getQos()));
             } else {
                 overlapping
-                        .computeIfAbsent(subscription.client(), client -> new ArrayList<>(2))
-                        .add(subscription);
+                        .computeIfAbsent(subscription.client(), client -> new Recipients())
+                        .matched(subscription);
             }
         }
-        overlapping.values().forEach(ofClient -> recipients.add(recipient(ofClient, publication.getQos())));
+        for (Detected event : detected) {
+            Subscription subscription = event.subscription();
+            if (!isLocal(subscription, publication) && tests.passes(subscription, message)) {
+                overlapping
+                        .computeIfAbsent(subscription.client(), client -> new Recipients())
+                        .detected(event);
+            }
+        }
+        overlapping.values().forEach(ofClient -> ofClient.addTo(recipients, publication.getQos()));
         return recipients;
+    }
+
+    /**
+     * Advances the event state of sessions by a delivery, and returns its events.
+     *
+     * @param isNew whether a client's session has not had it
+     */
+    List<Detected> detect(List<Long> handles, Routed routed, Predicate<String> isNew) {
+        Message message = routed.message();
+        if (message.location() == null || events.isEmpty()) {
+            return List.of();
+        }
+        return events.detect(message.publication().getTopic(), handles, routed.fix(), (client, detection) -> {
+            if (!isNew.test(client) || !isInside(client, message)) {
+                return;
+            }
+            // catching up is faster than the fixes came, and has to find the same events
+            if (sessions.isCatchingUp(client)) {
+                detection.run();
+            } else {
+                tests.detect(client, message, detection);
+            }
+        });
     }
 
     private void forEachCandidate(long handle, Message message, Consumer<Subscription> each) {
@@ -120,7 +156,8 @@ public final class FanOut {
 
     /** Routers have decided on the neighborhood, since only subscriptions with one of their handles are tested. */
     private boolean matches(Subscription subscription, Message message) {
-        return !isLocal(subscription, message.publication())
+        return subscription.constraint().detection() == null
+                && !isLocal(subscription, message.publication())
                 && isInside(subscription.client(), message)
                 && tests.meets(subscription, message);
     }
@@ -130,14 +167,18 @@ public final class FanOut {
         return tests.isInside(client, message);
     }
 
+    public Events events() {
+        return events;
+    }
+
     public boolean isConnected(String client) {
         return sessions.isConnected(client);
     }
 
     /** The recipient of a retained publication in the subscription's neighborhood; empty if it does not match. */
     public Optional<Recipient> retained(Subscription subscription, Message message) {
-        return matches(subscription, message)
-                ? Optional.of(recipient(subscription, message.publication().getQos(), RetainFlag.RETAINED))
+        return !subscription.constraint().isSuspended() && matches(subscription, message)
+                ? Optional.of(Recipients.of(subscription, message.publication().getQos(), RetainFlag.RETAINED))
                 : Optional.empty();
     }
 
@@ -154,44 +195,5 @@ public final class FanOut {
         List<String> clients = members.stream().map(Subscription::client).toList();
         String chosen = Rendezvous.choose(clients, Rendezvous.hash(key), Rendezvous::hash, sessions::isConnected);
         return members.stream().filter(member -> member.client().equals(chosen)).toList();
-    }
-
-    private static Recipient recipient(Subscription subscription, int publishedQos, RetainFlag retain) {
-        Integer identifier = subscription.options().identifier();
-        return new Recipient(
-                subscription.client(),
-                Math.min(publishedQos, subscription.options().qos()),
-                subscription.constraint().id() == null
-                        ? List.of()
-                        : List.of(subscription.constraint().id()),
-                identifier == null ? List.of() : List.of(identifier),
-                retain,
-                subscription.isShared() ? subscription.group() : null);
-    }
-
-    /** The strongest of a client's subscriptions decides on QoS and RETAIN. */
-    private static Recipient recipient(List<Subscription> subscriptions, int publishedQos) {
-        Subscription strongest = Collections.max(subscriptions, BY_STRENGTH);
-        Recipient one = recipient(strongest, publishedQos, retain(strongest));
-        if (subscriptions.size() == 1) {
-            return one;
-        }
-        return new Recipient(
-                one.client(),
-                one.qos(),
-                subscriptions.stream()
-                        .flatMap(each -> Stream.ofNullable(each.constraint().id()))
-                        .distinct()
-                        .toList(),
-                subscriptions.stream()
-                        .flatMap(each -> Stream.ofNullable(each.options().identifier()))
-                        .distinct()
-                        .toList(),
-                one.retain(),
-                one.group());
-    }
-
-    private static RetainFlag retain(Subscription subscription) {
-        return subscription.options().retainAsPublished() ? RetainFlag.AS_PUBLISHED : RetainFlag.CLEARED;
     }
 }

@@ -26,7 +26,7 @@ public record Message(
         String key, Publication publication, int hops, @Nullable Location location, @Nullable Area geofence) {
 
     private static final int MAX_QOS = 2;
-    private static final int MAX_FIELD_BYTES = 65_535;
+    static final int MAX_FIELD_BYTES = 65_535;
 
     /** @throws UndecodableException if no PUBLISH can carry it: others can write to Kafka, too */
     public static Message of(String key, Publication publication, int hops) throws UndecodableException {
@@ -88,6 +88,12 @@ public record Message(
     /** Whether it has an entity, a location or a geofence. */
     boolean isSpatial() {
         return hasEntity() || location != null || geofence != null;
+    }
+
+    /** When it was at its location, or else when it happened; milliseconds since 1970. */
+    long time() {
+        LonLat at = publication.getLocation();
+        return at == null || at.getTime() == null ? publication.getEventTime() : at.getTime();
     }
 
     /** As content filters see it. */

@@ -1,9 +1,11 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
@@ -52,14 +54,23 @@ public sealed interface Outbound {
             if (message.hasEntity()) {
                 each.accept(names.entity(), message.key());
             }
-            // of one that came over MQTT it is among the publisher's, or it is the client's state and not shown
-            if (message.location() != null && publication.getEdge().isEmpty()) {
+            // any other is among the publisher's properties, or is the client's state
+            if (message.location() != null && publication.getLocation().getShown()) {
                 each.accept(names.location(), message.location().toString());
             }
-            for (Constraint.Name name : recipient.names()) {
-                each.accept(name.isGeofenceId() ? names.geofenceId() : names.neighborhoodId(), name.value());
+            String eventTime = EventTimeProperty.added(publication, names);
+            if (eventTime != null) {
+                each.accept(names.eventTime(), eventTime);
             }
-            if (message.isSpatial()) {
+            for (Constraint.Name name : recipient.names()) {
+                each.accept(
+                        name.kind() == NameKind.GEOFENCE_ID ? names.geofenceId() : names.neighborhoodId(),
+                        name.value());
+            }
+            for (String event : recipient.form().events()) {
+                each.accept(names.detect(), event);
+            }
+            if (message.isSpatial() || recipient.form().redacted()) {
                 each.accept(names.publicationId(), publication.getPublicationId());
             }
         }

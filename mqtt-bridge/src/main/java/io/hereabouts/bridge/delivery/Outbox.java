@@ -335,8 +335,17 @@ public final class Outbox {
         if (!duplicate && !all.fanOut.isInside(client, copy.message)) {
             return DropReason.OUTSIDE_GEOFENCE;
         }
+        CopyForm form = copy.recipient.form();
+        if (!form.fits(copy.message)) {
+            return DropReason.PACKET_TOO_LARGE;
+        }
         var packet = new Outbound.Publish(
-                copy.recipient, copy.message, copy.packetId, duplicate, copy.ref.expiresAt(), all.names);
+                copy.recipient,
+                form.apply(copy.message, all.names),
+                copy.packetId,
+                duplicate,
+                copy.ref.expiresAt(),
+                all.names);
         if (to.link.maxPacketBytes() < PacketSize.MAX && PacketSize.of(packet) > to.link.maxPacketBytes()) {
             return DropReason.PACKET_TOO_LARGE;
         }
@@ -453,15 +462,23 @@ public final class Outbox {
         return progress.catchingUp;
     }
 
-    /** Whether a checkpoint at the beginning of the present {@linkplain Outboxes#nextRound round} would pass a copy. */
+    /**
+     * Whether a checkpoint at the beginning of the present {@linkplain Outboxes#nextRound round} would pass a copy, or fixes
+     * that its stored event state lacks.
+     */
     public boolean isLagging() {
         Copy oldest = window.size() > 0 ? window.copies().iterator().next() : waiting.peek();
-        return isCatchingUp() || (oldest != null && oldest.round != all.round);
+        return isCatchingUp() || detectsEvents() || (oldest != null && oldest.round != all.round);
     }
 
-    /** Whether copies are gone or catching up has got further since {@link StoredOutbox#of}. */
+    /** Then it has to be offered all deliveries in one order, whatever their QoS. */
+    boolean detectsEvents() {
+        return all.fanOut.events.areDetectedFor(client);
+    }
+
+    /** Whether copies are gone, catching up has got further or there were events since {@link StoredOutbox#of}. */
     public boolean hasChanged() {
-        return changed;
+        return changed || all.fanOut.events.haveChanged(client);
     }
 
     Outboxes.Backlog backlog() {

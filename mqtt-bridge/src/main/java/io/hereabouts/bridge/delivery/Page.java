@@ -5,6 +5,7 @@ import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.avro.CopyKind;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.QueuePage;
 import io.hereabouts.schemas.avro.QueuedCopy;
 import io.hereabouts.schemas.record.Framing;
@@ -99,13 +100,16 @@ record Page(byte[] framed, int size, Map<String, Long> needs) {
                 kind.log().topic(),
                 kind.log().partition(),
                 recipient.qos(),
-                recipient.names(false),
-                recipient.names(true),
+                recipient.names(NameKind.NEIGHBORHOOD_ID),
+                recipient.names(NameKind.GEOFENCE_ID),
                 recipient.subscriptionIdentifiers(),
                 recipient.retain(),
                 group == null
                         ? List.of()
-                        : List.of(group.neighborhood().value(), group.filter().text()));
+                        : List.of(group.neighborhood().value(), group.filter().text()),
+                recipient.form().topicPrefix(),
+                recipient.form().events(),
+                recipient.form().redacted());
     }
 
     private static Kind decode(String client, CopyKind kind) {
@@ -113,16 +117,20 @@ record Page(byte[] framed, int size, Map<String, Long> needs) {
         return new Kind(
                 new TopicPartition(kind.getKafkaTopic(), kind.getPartition()),
                 new Recipient(
-                        client,
-                        kind.getQos(),
-                        Stream.concat(
-                                        kind.getNeighborhoodIds().stream().map(id -> new Constraint.Name(id, false)),
-                                        kind.getGeofenceIds().stream().map(id -> new Constraint.Name(id, true)))
-                                .toList(),
-                        List.copyOf(kind.getSubscriptionIdentifiers()),
-                        kind.getRetain(),
-                        group.isEmpty()
-                                ? null
-                                : new Group(NeighborhoodId.of(group.get(0)), SubscribedFilter.parse(group.get(1)))));
+                                client,
+                                kind.getQos(),
+                                Stream.concat(
+                                                kind.getNeighborhoodIds().stream()
+                                                        .map(id -> new Constraint.Name(id, NameKind.NEIGHBORHOOD_ID)),
+                                                kind.getGeofenceIds().stream()
+                                                        .map(id -> new Constraint.Name(id, NameKind.GEOFENCE_ID)))
+                                        .toList(),
+                                List.copyOf(kind.getSubscriptionIdentifiers()),
+                                kind.getRetain(),
+                                group.isEmpty()
+                                        ? null
+                                        : new Group(
+                                                NeighborhoodId.of(group.get(0)), SubscribedFilter.parse(group.get(1))))
+                        .with(kind.getTopicPrefix(), List.copyOf(kind.getEvents()), kind.getRedacted()));
     }
 }

@@ -21,6 +21,9 @@ final class Progress {
     /** Whether {@link CatchUp} reads for it, instead of the edge's consumer. */
     boolean catchingUp;
 
+    /** When it began to catch up, in milliseconds since 1970: no other edge or run has sent it anything newer. */
+    long resumedAt;
+
     /** @param seen null for a new session; a restored one has to catch up */
     Progress(EdgeId edge, long offset, @Nullable Watermarks seen) {
         this.edge = edge;

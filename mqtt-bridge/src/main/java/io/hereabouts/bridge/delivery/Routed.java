@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.event.Fix;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RerouteHeader;
@@ -7,6 +8,7 @@ import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -44,6 +46,18 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
         } catch (UndecodableException e) {
             return Optional.empty();
         }
+    }
+
+    /** Only for one that has a location. */
+    Fix fix() {
+        Publication publication = message.publication();
+        return new Fix(
+                message.hasEntity() ? message.key() : "\0" + publication.getPublisher(),
+                Objects.requireNonNull(message.location()),
+                publication.getLocation().getAccuracy(),
+                message.time(),
+                ref.appendedAt(),
+                ref.offset());
     }
 
     /** Where it is in the Kafka topic {@code publications}. */

@@ -5,12 +5,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.bridge.devices.DeviceMessage;
+import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.ops.Lookup;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers {@code /clients?id=ID} with what an edge knows of a client. With {@code &entity=ID}, and perhaps
  * {@code &topic=NAME}, it adds the {@link Explanation} why the client gets such publications or not. With
- * {@code location}, {@code geofence} or {@code payload} it adds the checks of a {@link Probe} instead. Thread-safe.
+ * {@code location}, {@code geofence} or {@code payload} it adds the checks of a {@link Probe} instead, and the
+ * {@link RuleReport} of a device rule that matches. Thread-safe.
  */
 public final class ClientLookup implements Lookup {
 
@@ -35,12 +42,14 @@ public final class ClientLookup implements Lookup {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final ClientReports clients;
+    private final Devices devices;
     private final Explanation.@Nullable Stack stack;
     /** An explanation reads whole Kafka topics, on one of the threads that health is answered by. */
     private final Semaphore explaining = new Semaphore(2);
 
     /** @param stack null for a field edge */
-    public ClientLookup(ClientReports clients, Explanation.@Nullable Stack stack) {
+    public ClientLookup(ClientReports clients, Devices devices, Explanation.@Nullable Stack stack) {
+        this.devices = devices;
         this.clients = clients;
         this.stack = stack;
     }
@@ -51,9 +60,7 @@ public final class ClientLookup implements Lookup {
             return clients.of(client).map(ClientLookup::json);
         }
         if (!Collections.disjoint(more.keySet(), OF_PROBE)) {
-            Probe probe = Probe.of(more);
-            return clients.of(client)
-                    .map(report -> json(report).set("checks", JSON.valueToTree(clients.check(client, probe))));
+            return probe(client, more);
         }
         if (!more.containsKey(ENTITY) || !Set.of(ENTITY, TOPIC).containsAll(more.keySet())) {
             throw new IllegalArgumentException("expected " + PATH + "?id=…[&entity=…[&topic=…]]");
@@ -65,6 +72,22 @@ public final class ClientLookup implements Lookup {
             return Optional.empty();
         }
         return Optional.of(json(report.get()).set("aboutEntity", JSON.valueToTree(explain(client, entity, topic))));
+    }
+
+    private Optional<JsonNode> probe(String client, Map<String, String> given) {
+        ByteBuffer payload = StandardCharsets.UTF_8.encode(given.getOrDefault("payload", ""));
+        Optional<RuleReport> rule = Optional.ofNullable(given.get(TOPIC))
+                .map(topic -> RuleReport.of(devices.current(), new DeviceMessage(topic, payload, "", "")))
+                .filter(report -> report.rule() != null);
+        Map<String, String> all = new HashMap<>(given);
+        rule.map(RuleReport::entity).ifPresent(entity -> all.putIfAbsent(ENTITY, entity));
+        rule.map(RuleReport::location).ifPresent(location -> all.putIfAbsent("location", location));
+        Probe probe = Probe.of(all);
+        return clients.of(client).map(report -> {
+            ObjectNode json = json(report);
+            rule.ifPresent(matched -> json.set("deviceRule", JSON.valueToTree(matched)));
+            return json.set("checks", JSON.valueToTree(clients.check(client, probe)));
+        });
     }
 
     private List<Explanation.Path> explain(String client, EntityId entity, @Nullable TopicName topic)
@@ -93,7 +116,7 @@ public final class ClientLookup implements Lookup {
         ArrayNode subscriptions = json.putArray("subscriptions");
         report.subscriptions().forEach(s -> subscriptions
                 .addObject()
-                .put("topicFilter", s.subscription().filter().text())
+                .put("topicFilter", s.subscription().subscribed().text())
                 .put("neighborhoodId", s.subscription().name().orElse(""))
                 .put("qos", s.subscription().options().qos())
                 .put("waitingFor", s.waitingFor()));

@@ -42,7 +42,11 @@ public final class ClientReports {
                 loop.submit(() -> subscriptions.table().ofClient(client).stream()
                         .filter(Subscription::isRouted)
                         .map(each -> new Explanation.Path(
-                                Explanation.name(each, subscriptions.edge()), probe.check(each, subscriptions.table())))
+                                Explanation.name(each, subscriptions.edge()),
+                                probe.check(
+                                        each,
+                                        subscriptions.table(),
+                                        outboxes.fanOut().events())))
                         .toList()),
                 TIMEOUT,
                 "check a publication");

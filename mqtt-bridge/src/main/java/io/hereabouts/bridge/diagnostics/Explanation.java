@@ -201,7 +201,8 @@ public final class Explanation {
                 steps.add(chosen(entity, interest, applicable.values(), edges));
             }
             steps.add(router.routes());
-            if (!subscription.constraint().digest().isEmpty()) {
+            if (!subscription.constraint().digest().isEmpty()
+                    || subscription.constraint().isSuspended()) {
                 steps.add(AT_EDGE);
             }
             paths.add(new Path(name(subscription, edge), steps));
@@ -210,6 +211,11 @@ public final class Explanation {
     }
 
     static String name(Subscription subscription, EdgeId edge) {
+        if (subscription.constraint().isByTopic()) {
+            return subscription.subscribed()
+                    + (subscription.constraint().isSuspended() ? ", suspended after a change of" : ", as in")
+                    + " devices.file, on edge " + edge;
+        }
         String what = subscription
                 .name()
                 .map(name -> (subscription.constraint().descriptor().isEmpty() ? "named " : "neighborhood ") + name)

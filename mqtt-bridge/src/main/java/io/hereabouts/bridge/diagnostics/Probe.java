@@ -1,11 +1,15 @@
 package io.hereabouts.bridge.diagnostics;
 
 import io.hereabouts.bridge.delivery.MessageFences;
+import io.hereabouts.bridge.event.Events;
+import io.hereabouts.bridge.event.Fix;
 import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Detection;
+import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
@@ -15,13 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A publication that is not sent, but explained: the checks that only the subscriber's edge can make. They say whether
  * a client is inside a geofence, and never where it is. Immutable.
  */
-record Probe(@Nullable Location location, @Nullable Area geofence, ContentFilter.Input content) {
+record Probe(
+        String entity, long time, @Nullable Location location, @Nullable Area geofence, ContentFilter.Input content) {
 
     /** @throws IllegalArgumentException naming the parameter that is wrong */
     static Probe of(Map<String, String> parameters) {
@@ -34,6 +40,8 @@ record Probe(@Nullable Location location, @Nullable Area geofence, ContentFilter
             fence = around.at(location);
         }
         return new Probe(
+                parameters.getOrDefault("entity", ""),
+                System.currentTimeMillis(),
                 location,
                 (Area) fence,
                 new ContentFilter.Input(
@@ -52,11 +60,27 @@ record Probe(@Nullable Location location, @Nullable Area geofence, ContentFilter
     }
 
     /** For the edge's thread. */
-    List<Explanation.Step> check(Subscription subscription, SubscriptionTable table) {
+    List<Explanation.Step> check(Subscription subscription, SubscriptionTable table, Events events) {
         List<Explanation.Step> steps = new ArrayList<>();
         Constraint constraint = subscription.constraint();
+        if (constraint.isSuspended()) {
+            return List.of(new Explanation.Step(false, "it is suspended; the edge's log says why"));
+        }
         if (constraint.geofence() != null) {
-            steps.add(covers(constraint.geofence(), table.areaOf(subscription)));
+            steps.add(covers(constraint.geofence(), table.geofenceOf(subscription)));
+        }
+        if (constraint.moving() != null) {
+            Area area = table.resolvedArea(constraint.moving());
+            steps.add(
+                    area == null
+                            ? new Explanation.Step(false, "the resolver has not sent the area of its moving stage")
+                            : isIn(area, "moving stage"));
+        }
+        if (constraint.detection() != null && location != null && table.areaOf(subscription) != null) {
+            // being outside is no obstacle to an exit
+            steps.replaceAll(step -> new Explanation.Step(true, step.text()));
+            steps.add(causes(
+                    events.preview(subscription, new Fix(entity, location, 0, time, time, 0)), constraint.detection()));
         }
         if (geofence != null) {
             boolean inside = table.locations().isInside(subscription.client(), geofence);
@@ -81,6 +105,21 @@ record Probe(@Nullable Location location, @Nullable Area geofence, ContentFilter
         return steps;
     }
 
+    private static Explanation.Step causes(Events.Preview preview, Detection detection) {
+        if (!preview.events().isEmpty()) {
+            return new Explanation.Step(
+                    true,
+                    "it causes the event "
+                            + preview.events().stream().map(Event::toString).collect(Collectors.joining(", ")));
+        }
+        return new Explanation.Step(
+                false,
+                "it causes none of the events " + detection.words() + ": "
+                        + (preview.isLate()
+                                ? "the last fix is dated later"
+                                : preview.hasEntered() ? "it has already entered" : "it was not inside before"));
+    }
+
     private Explanation.Step covers(Geofence fence, @Nullable Area area) {
         if (area == null) {
             return new Explanation.Step(
@@ -89,10 +128,14 @@ record Probe(@Nullable Location location, @Nullable Area geofence, ContentFilter
                             ? of.entity() + " of its geofence is unknown or not an area"
                             : "its geofence is around the client, which has no location");
         }
+        return isIn(area, "geofence");
+    }
+
+    private Explanation.Step isIn(Area area, String what) {
         if (location == null) {
-            return new Explanation.Step(false, "the publication has no location, and the subscription has a geofence");
+            return new Explanation.Step(false, "the publication has no location, and the subscription has a " + what);
         }
         boolean covers = area.covers(location);
-        return new Explanation.Step(covers, location + " is " + (covers ? "inside" : "outside") + " its geofence");
+        return new Explanation.Step(covers, location + " is " + (covers ? "inside" : "outside") + " its " + what);
     }
 }

@@ -1,8 +1,9 @@
 package io.hereabouts.bridge.hivemq;
 
+import com.hivemq.extension.sdk.api.packets.connect.WillPublishPacket;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.will.ClientWill;
-import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +17,16 @@ import org.jspecify.annotations.Nullable;
  * @param refused why the CONNECT is refused, if it is
  * @param will the will, if the edge publishes it
  * @param location of the client; null if the CONNECT has none
+ * @param deferred a will that is taken from HiveMQ but not checked yet, because its device rule needs the user
  */
-record CheckedConnect(Optional<RefusedConnect> refused, Optional<ClientWill> will, @Nullable Location location) {
+record CheckedConnect(
+        Optional<RefusedConnect> refused,
+        Optional<ClientWill> will,
+        @Nullable ReportedLocation location,
+        @Nullable WillPublishPacket deferred) {
 
     CheckedConnect(Optional<RefusedConnect> refused, Optional<ClientWill> will) {
-        this(refused, will, null);
+        this(refused, will, null, null);
     }
 
     static final CheckedConnect PLAIN = new CheckedConnect(Optional.empty(), Optional.empty());
@@ -33,7 +39,7 @@ record CheckedConnect(Optional<RefusedConnect> refused, Optional<ClientWill> wil
         return new CheckedConnect(Optional.of(new RefusedConnect(metricTag, code, reason)), Optional.empty());
     }
 
-    CheckedConnect at(@Nullable Location ofConnect) {
-        return new CheckedConnect(refused, will, ofConnect);
+    CheckedConnect at(@Nullable ReportedLocation ofConnect) {
+        return new CheckedConnect(refused, will, ofConnect, deferred);
     }
 }

@@ -105,7 +105,7 @@ final class ConnectAuthenticator {
     private void checked(
             Connection connection, ConnectPacket connect, AuthenticationResult outcome, Async<SimpleAuthOutput> held) {
         if (outcome instanceof AuthenticationResult.Admitted admitted) {
-            Optional<AuthenticationResult.Denied> denied = checks.authorize(connection, connect, admitted.acl())
+            Optional<AuthenticationResult.Denied> denied = checks.authorize(connection, connect, admitted)
                     .map(refused -> new AuthenticationResult.Denied(
                             refused.metricTag(), refused.code(), refused.reason(), refused.reason()));
             if (denied.isEmpty()) {

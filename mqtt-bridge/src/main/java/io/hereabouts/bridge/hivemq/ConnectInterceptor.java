@@ -58,7 +58,7 @@ final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEv
     ConnectInterceptor(SessionConnection.Shared edge) {
         EdgeRuntime runtime = edge.runtime();
         this.edge = edge;
-        this.checks = new ConnectChecks(runtime, edge.security(), edge.publishing());
+        this.checks = new ConnectChecks(runtime, edge.security(), edge.publishing(), edge.devices());
         this.connectAuthenticator = edge.security()
                 .access()
                 .map(access -> new ConnectAuthenticator(runtime, edge.security(), access, checks, edge.sessions()));

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.hivemq;
 
 import com.hivemq.extension.sdk.api.auth.SubscriptionAuthorizer;
 import com.hivemq.extension.sdk.api.packets.connect.ConnectPacket;
+import com.hivemq.extension.sdk.api.packets.general.MqttVersion;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.security.Admission;
@@ -19,11 +20,13 @@ final class Connection {
     final int keepAliveSeconds;
     final long maxPacketBytes;
     final boolean cleanStart;
+    final boolean isMqtt3;
 
     /** Whether HiveMQ has a will for it that is published only after a delay. */
     final boolean hasDelayedPlainWill;
 
-    final CheckedConnect connect;
+    /** Replaced once, before the client is admitted, if its will is {@linkplain CheckedConnect#deferred deferred}. */
+    volatile CheckedConnect connect;
 
     /** The address of the client, for the audit log. */
     final String address;
@@ -49,6 +52,7 @@ final class Connection {
         this.client = client;
         this.keepAliveSeconds = connect.getKeepAlive();
         this.maxPacketBytes = connect.getMaximumPacketSize();
+        this.isMqtt3 = connect.getMqttVersion() != MqttVersion.V_5;
         this.cleanStart = connect.getCleanStart();
         this.hasDelayedPlainWill = connect.getWillPublish()
                 .filter(plain -> plain.getWillDelay() > 0)

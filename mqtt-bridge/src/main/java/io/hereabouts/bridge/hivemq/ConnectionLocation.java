@@ -7,6 +7,7 @@ import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -38,7 +39,7 @@ final class ConnectionLocation {
     /** Begins with the location of the session, or that of the CONNECT. For the edge's thread. */
     ConnectionLocation(EdgeRuntime runtime, SubscriptionService subscriptions, Connection connection) {
         Optional<Location> fixed = connection.acl().flatMap(Acl::pinned);
-        Location reported = connection.connect.location();
+        ReportedLocation reported = connection.connect.location();
         this.runtime = runtime;
         this.subscriptions = subscriptions;
         this.connection = connection;
@@ -46,7 +47,7 @@ final class ConnectionLocation {
         this.last = fixed.map(LastLocation::pinned)
                 .orElse(subscriptions.table().locations().last(connection.client));
         if (reported != null) {
-            last = LastLocation.after(last, reported, OptionalLong.empty(), runtime.now());
+            last = LastLocation.after(last, reported, runtime.now());
         }
         if (last != null) {
             var unused = subscriptions.move(connection.client, connection.number, last, false);
@@ -54,9 +55,10 @@ final class ConnectionLocation {
     }
 
     /** Null if it has none, or only one that is too old. */
-    synchronized @Nullable Location current() {
-        return last != null && last.isFresh(runtime.config().publish().locationMaxAge(), runtime.now())
-                ? last.location()
+    synchronized @Nullable ReportedLocation current() {
+        return last != null
+                        && last.isFresh(runtime.config().publish().locations().maxAge(), runtime.now())
+                ? last.reported()
                 : null;
     }
 
@@ -67,12 +69,14 @@ final class ConnectionLocation {
     }
 
     /** Takes the payload of a PUBLISH to {@link #TOPIC}; see {@link #move}. */
-    CompletableFuture<Void> report(ByteBuffer payload, boolean acknowledged) throws RefusedException {
+    CompletableFuture<Void> report(ByteBuffer payload, OptionalLong eventTime, boolean acknowledged)
+            throws RefusedException {
         checkNotPinned();
         try {
             return GeofenceCodec.readReport(
                             StandardCharsets.UTF_8.decode(payload.duplicate()).toString())
-                    .map(report -> move(report.location(), report.time(), acknowledged))
+                    .map(report -> move(
+                            report.location() == null ? null : report.location().dated(eventTime), acknowledged))
                     .orElse(DONE);
         } catch (IllegalArgumentException e) {
             throw RefusedException.invalid(PublishRules.Reason.LOCATION, TOPIC + ": " + e.getMessage());
@@ -80,8 +84,8 @@ final class ConnectionLocation {
     }
 
     /** See {@link SubscriptionService#move}. */
-    synchronized CompletableFuture<Void> move(@Nullable Location to, OptionalLong dated, boolean stores) {
-        last = to == null ? null : LastLocation.after(last, to, dated, runtime.now());
+    synchronized CompletableFuture<Void> move(@Nullable ReportedLocation to, boolean stores) {
+        last = to == null ? null : LastLocation.after(last, to, runtime.now());
         durable |= stores;
         if (scheduled == null) {
             scheduled = DONE.thenComposeAsync(done -> apply(), runtime.loop());

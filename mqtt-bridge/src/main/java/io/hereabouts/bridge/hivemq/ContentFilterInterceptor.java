@@ -10,6 +10,7 @@ import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.TimeBudget;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -134,7 +135,8 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
                 .forEach(name -> output.getPublishPacket()
                         .getUserProperties()
                         .addUserProperty(
-                                name.isGeofenceId() ? names.geofenceId() : names.neighborhoodId(), name.value()));
+                                name.kind() == NameKind.GEOFENCE_ID ? names.geofenceId() : names.neighborhoodId(),
+                                name.value()));
         output.getPublishPacket()
                 .setSubscriptionIdentifiers(passed.stream()
                         .flatMap(each -> Stream.ofNullable(each.options().identifier()))

@@ -2,6 +2,8 @@ package io.hereabouts.bridge.hivemq;
 
 import com.hivemq.extension.sdk.api.packets.general.Qos;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
+import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.devices.PublishRule;
 import io.hereabouts.bridge.hivemq.internal.PublishIntake;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.publish.Publishing;
@@ -11,6 +13,7 @@ import io.hereabouts.bridge.runtime.TimeBudget;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -18,8 +21,8 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,7 @@ final class InboundPublishes implements PublishIntake {
     private final EdgeRuntime runtime;
     private final Security security;
     private final Publishing publishing;
+    private final Devices devices;
     private final Connection connection;
     private final ReceivedPublishes received;
     private final PublicationRecords records;
@@ -48,16 +52,15 @@ final class InboundPublishes implements PublishIntake {
     private boolean retains;
 
     InboundPublishes(
-            EdgeRuntime runtime,
-            Security security,
-            Publishing publishing,
+            SessionConnection.Shared edge,
             Connection connection,
             ReceivedPublishes received,
             ConnectionLocation location) {
         this.location = location;
-        this.runtime = runtime;
-        this.security = security;
-        this.publishing = publishing;
+        this.runtime = edge.runtime();
+        this.security = edge.security();
+        this.publishing = edge.publishing();
+        this.devices = edge.devices();
         this.connection = connection;
         this.received = received;
         this.records = new PublicationRecords(runtime);
@@ -81,21 +84,28 @@ final class InboundPublishes implements PublishIntake {
 
     private Outcome decide(PublishPacket publish) throws RefusedException {
         String topic = publish.getTopic();
-        List<String> entities = records.entities(publish);
         boolean hasReserved = records.countReserved(publish);
+        if (topic.startsWith("$") && connection.isMqtt3) {
+            throw RefusedException.invalid(
+                    PublishRules.Reason.DOLLAR_TOPIC, "nobody may publish to topics that begin with '$'");
+        }
         if (topic.startsWith("$")) {
             // HiveMQ disconnects the client
-            runtime.metrics().refused("publish", "dollar_topic");
+            runtime.metrics().refused("publish", PublishRules.Reason.DOLLAR_TOPIC.name());
             return new ToBroker(List.of(), DONE);
         }
         if (topic.equals(ConnectionLocation.TOPIC)) {
             return report(publish);
         }
-        Placement own = readPlacement(publish);
+        PublishRule.Match rule =
+                PublicationRecords.rule(devices.current(), publish, connection.client, connection.user());
+        List<String> entities = records.entities(publish, rule);
+        Placement own = readPlacement(publish, rule);
         if (own.location() != null) {
             location.checkNotPinned();
         }
-        Placement placement = own.orAt(location.current());
+        Location ofEntity = entities.isEmpty() ? null : publishing.points().of(entities.get(0));
+        Placement placement = own.orAt(ofEntity == null ? location.current() : new ReportedLocation(ofEntity));
         if (!entities.isEmpty()) {
             PublishRules.Decision decision = publishing
                     .rules()
@@ -111,7 +121,8 @@ final class InboundPublishes implements PublishIntake {
             return refuse(publish, PublishRules.notAuthorized(topic, Optional.empty()));
         }
         if (!placement.isEmpty()) {
-            return located(publish, placement, own.location());
+            // a gateway does not move to a device whose id is missing
+            return located(publish, placement, rule != null && rule.isAboutEntity() ? null : own.location());
         }
         if (publishing.isBridged(topic) && isPermitted(publish)) {
             // what is retained here alone would stay beside what other edges retain
@@ -134,10 +145,10 @@ final class InboundPublishes implements PublishIntake {
     }
 
     /** Every edge that gets the message reads its geofence as well, so the time for that is limited here. */
-    private Placement readPlacement(PublishPacket publish) throws RefusedException {
+    private Placement readPlacement(PublishPacket publish, PublishRule.@Nullable Match rule) throws RefusedException {
         UserPropertyNames names = runtime.config().names();
         if (publish.getUserProperties().getFirst(names.geofence()).isEmpty()) {
-            return Placement.read(publish.getUserProperties(), names);
+            return records.placement(publish, rule);
         }
         long begin = System.nanoTime();
         if (!budget.isAvailable(begin)) {
@@ -147,7 +158,7 @@ final class InboundPublishes implements PublishIntake {
                     names.geofence() + ": the client's geofences take too long to read; send simpler ones, or fewer");
         }
         try {
-            return Placement.read(publish.getUserProperties(), names);
+            return records.placement(publish, rule);
         } finally {
             budget.spend(System.nanoTime() - begin - TimeBudget.NANOS_PER_MESSAGE);
         }
@@ -160,7 +171,11 @@ final class InboundPublishes implements PublishIntake {
                         .getFirst(runtime.config().names().location())
                         .map(StandardCharsets.UTF_8::encode))
                 .orElse(ByteBuffer.allocate(0));
-        CompletableFuture<Void> moved = location.report(report, publish.getQos() != Qos.AT_MOST_ONCE);
+        CompletableFuture<Void> moved = location.report(
+                report,
+                Placement.eventTime(
+                        publish.getUserProperties(), runtime.config().names()),
+                publish.getQos() != Qos.AT_MOST_ONCE);
         return new Taken(moved.exceptionally(failure -> {
             runtime.metrics().refused("publish", PublishRules.Reason.NOT_ACTIVE.name());
             throw new RefusedLaterException(
@@ -169,7 +184,7 @@ final class InboundPublishes implements PublishIntake {
     }
 
     /** @param reported the message's own location, which becomes the client's */
-    private Outcome located(PublishPacket publish, Placement placement, @Nullable Location reported) {
+    private Outcome located(PublishPacket publish, Placement placement, @Nullable ReportedLocation reported) {
         String topic = publish.getTopic();
         Optional<PublishRules.Refuse> refused = isPermitted(publish)
                 ? publishing.rules().checkLocated(PublicationRecords.facts(publish, List.of()))
@@ -177,11 +192,13 @@ final class InboundPublishes implements PublishIntake {
         if (refused.isPresent()) {
             return refuse(publish, refused.get());
         }
-        CompletableFuture<Void> moved = reported == null ? DONE : location.move(reported, OptionalLong.empty(), false);
+        // before the move, or what is published there next would seem to have an older location
+        Publication publication = records.of(publish, placement, connection.client);
+        CompletableFuture<Void> moved = reported == null ? DONE : location.move(reported, false);
         retains |= publish.getRetain();
         CompletableFuture<Void> stored = write(
                 publish,
-                placement,
+                publication,
                 retains || publishing.isBridged(topic)
                         ? Keys.withoutEntity(topic)
                         : Keys.ofPublisher(connection.client));
@@ -194,8 +211,11 @@ final class InboundPublishes implements PublishIntake {
     }
 
     private CompletableFuture<Void> write(PublishPacket publish, Placement placement, String key) {
+        return write(publish, records.of(publish, placement, connection.client), key);
+    }
+
+    private CompletableFuture<Void> write(PublishPacket publish, Publication publication, String key) {
         int qos = publish.getQos().getQosNumber();
-        Publication publication = records.of(publish, placement, connection.client);
         CompletableFuture<Void> stored = qos == 2
                 ? publishing.writeOnce(received, publish.getPacketId(), key, publication)
                 : publishing.write(qos, key, publication);
@@ -209,12 +229,16 @@ final class InboundPublishes implements PublishIntake {
     }
 
     private Outcome refuse(PublishPacket publish, PublishRules.Refuse why) {
+        boolean isAcknowledged = connection.isMqtt3 && why.code() != ReasonCode.QUOTA_EXCEEDED;
         runtime.metrics().refused("publish", why.reason().name());
         if (why.code() == ReasonCode.NOT_AUTHORIZED) {
             connection.denied(security.audit(), "publish", "not_authorized", why.text());
+        } else if (isAcknowledged) {
+            // the client does not learn of it
+            connection.denied(security.audit(), "publish", why.reason().name().toLowerCase(Locale.ROOT), why.text());
         }
-        if (publish.getQos() == Qos.AT_MOST_ONCE) {
-            runtime.metrics().dropped(DropReason.REFUSED, 0);
+        if (publish.getQos() == Qos.AT_MOST_ONCE || isAcknowledged) {
+            runtime.metrics().dropped(DropReason.REFUSED, publish.getQos().getQosNumber());
         }
         // an earlier run may have accepted it
         return new Refused(

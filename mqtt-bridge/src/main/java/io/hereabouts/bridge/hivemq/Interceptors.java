@@ -3,6 +3,8 @@ package io.hereabouts.bridge.hivemq;
 import com.hivemq.extension.sdk.api.packets.publish.AckReasonCode;
 import com.hivemq.extension.sdk.api.services.Services;
 import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.Publishing;
@@ -47,25 +49,29 @@ public final class Interceptors {
      */
     public record ForSubscribers(
             SubscriptionService subscriptions,
+            NamedSubscriptions named,
             StatusTopics statuses,
             Outboxes outboxes,
             Optional<FieldEdges> fieldEdges) {}
+
+    /** The features that a PUBLISH and a will go to. */
+    public record ForPublishers(Publishing publishing, Devices devices) {}
 
     public Interceptors(
             EdgeRuntime runtime,
             HiveMqBroker broker,
             Security security,
             Sessions sessions,
-            Publishing publishing,
+            ForPublishers in,
             ForSubscribers out) {
 
         this.runtime = runtime;
         this.broker = broker;
         this.outboxes = out.outboxes();
-        this.connects =
-                new ConnectInterceptor(new SessionConnection.Shared(runtime, security, sessions, publishing, out));
+        this.connects = new ConnectInterceptor(
+                new SessionConnection.Shared(runtime, security, sessions, in.publishing(), in.devices(), out));
         this.packets = List.of(
-                new SubscribeInterceptor(runtime, security, out.subscriptions(), out.statuses()),
+                new SubscribeInterceptor(runtime, security, out.subscriptions(), out.named(), out.statuses()),
                 new UnsubscribeInterceptor(runtime, broker, out.subscriptions()));
     }
 

@@ -4,21 +4,33 @@ import com.hivemq.extension.sdk.api.packets.general.UserProperties;
 import io.hereabouts.bridge.delivery.MessageFences;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.model.geofence.Geofence;
-import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Where a message is published, and where its subscribers must be. Immutable.
  *
+ * @param byRule whether the location is from a device rule
  * @param geofence as it was sent, and valid
  */
-record Placement(@Nullable Location location, @Nullable String geofence) {
+record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable String geofence) {
 
-    /** What the user properties of a PUBLISH or a will say. */
-    static Placement read(UserProperties properties, UserPropertyNames names) throws RefusedException {
-        Location location = location(properties, names);
+    /**
+     * What a PUBLISH or a will says itself.
+     *
+     * @param ofRule asked if it has no user property {@code location}
+     */
+    static Placement read(
+            UserProperties properties, UserPropertyNames names, Supplier<@Nullable ReportedLocation> ofRule)
+            throws RefusedException {
+        ReportedLocation sent = location(properties, names);
+        ReportedLocation location = sent == null ? ofRule.get() : sent;
+        OptionalLong time = eventTime(properties, names);
         String geofence = only(properties, names.geofence(), PublishRules.Reason.GEOFENCE);
         try {
             if (geofence != null) {
@@ -27,14 +39,29 @@ record Placement(@Nullable Location location, @Nullable String geofence) {
         } catch (IllegalArgumentException e) {
             throw RefusedException.invalid(PublishRules.Reason.GEOFENCE, names.geofence() + ": " + e.getMessage());
         }
-        return new Placement(location, geofence);
+        return location == null
+                ? new Placement(null, false, geofence)
+                : new Placement(location.dated(time), sent == null, geofence);
+    }
+
+    /** The user property {@code event-time}, in milliseconds since 1970. */
+    static OptionalLong eventTime(UserProperties properties, UserPropertyNames names) throws RefusedException {
+        String text = only(properties, names.eventTime(), PublishRules.Reason.EVENT_TIME);
+        OptionalLong time = text == null ? OptionalLong.empty() : Timestamps.parse(text);
+        if (text != null && time.isEmpty()) {
+            throw RefusedException.invalid(
+                    PublishRules.Reason.EVENT_TIME,
+                    names.eventTime() + ": expected RFC 3339, such as 2024-03-01T12:00:00Z");
+        }
+        return time;
     }
 
     /** The user property {@code location}; null if there is none. */
-    static @Nullable Location location(UserProperties properties, UserPropertyNames names) throws RefusedException {
+    static @Nullable ReportedLocation location(UserProperties properties, UserPropertyNames names)
+            throws RefusedException {
         String text = only(properties, names.location(), PublishRules.Reason.LOCATION);
         try {
-            return text == null ? null : GeofenceCodec.readLocation(text);
+            return text == null ? null : GeofenceCodec.readReported(text);
         } catch (IllegalArgumentException e) {
             throw RefusedException.invalid(PublishRules.Reason.LOCATION, names.location() + ": " + e.getMessage());
         }
@@ -62,7 +89,7 @@ record Placement(@Nullable Location location, @Nullable String geofence) {
      *
      * @throws RefusedException if that leaves {@code AROUND} without a center
      */
-    Placement orAt(@Nullable Location ofClient) throws RefusedException {
+    Placement orAt(@Nullable ReportedLocation ofClient) throws RefusedException {
         if (location != null) {
             return this;
         }
@@ -70,7 +97,7 @@ record Placement(@Nullable Location location, @Nullable String geofence) {
             throw RefusedException.invalid(
                     PublishRules.Reason.GEOFENCE, "geofence: AROUND needs a location, and the client has none");
         }
-        return ofClient == null ? this : new Placement(ofClient, geofence);
+        return ofClient == null ? this : new Placement(ofClient, false, geofence);
     }
 
     boolean isEmpty() {

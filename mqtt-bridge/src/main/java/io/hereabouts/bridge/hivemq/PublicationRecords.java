@@ -3,12 +3,15 @@ package io.hereabouts.bridge.hivemq;
 import com.hivemq.extension.sdk.api.packets.general.ModifiableUserProperties;
 import com.hivemq.extension.sdk.api.packets.publish.PayloadFormatIndicator;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
+import io.hereabouts.bridge.devices.DeviceMessage;
+import io.hereabouts.bridge.devices.DevicesFile;
+import io.hereabouts.bridge.devices.PublishRule;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.model.geofence.Location;
-import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +19,7 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a PUBLISH into the record that goes to Kafka. Thread-safe. */
 final class PublicationRecords {
@@ -43,7 +47,7 @@ final class PublicationRecords {
 
     /** The user properties that only the edge may set. */
     static List<String> reserved(UserPropertyNames names) {
-        return List.of(names.neighborhoodId(), names.geofenceId(), names.publicationId());
+        return List.of(names.neighborhoodId(), names.geofenceId(), names.publicationId(), names.detect());
     }
 
     /** What the rules need to know of a PUBLISH or a will. */
@@ -57,9 +61,32 @@ final class PublicationRecords {
                 entities);
     }
 
-    /** The values of the {@code entity} properties. */
-    List<String> entities(PublishPacket publish) {
-        return publish.getUserProperties().getAllForName(names.entity());
+    /** The device rule for a PUBLISH or a will; null if there is none. */
+    static PublishRule.@Nullable Match rule(DevicesFile file, PublishPacket publish, String client, String user) {
+        return file.publish().isEmpty()
+                ? null
+                : file.match(new DeviceMessage(
+                        publish.getTopic(),
+                        publish.getPayload().orElseGet(() -> ByteBuffer.allocate(0)),
+                        client,
+                        user));
+    }
+
+    /** The values of the {@code entity} properties, or else the rule's entity. */
+    List<String> entities(PublishPacket publish, PublishRule.@Nullable Match rule) {
+        List<String> sent = publish.getUserProperties().getAllForName(names.entity());
+        EntityId ofRule = rule == null || !sent.isEmpty() ? null : rule.entity(this::countMissing);
+        return ofRule == null ? sent : List.of(ofRule.value());
+    }
+
+    /** By the user properties, or else by the rule. */
+    Placement placement(PublishPacket publish, PublishRule.@Nullable Match rule) throws RefusedException {
+        return Placement.read(
+                publish.getUserProperties(), names, () -> rule == null ? null : rule.location(this::countMissing));
+    }
+
+    private void countMissing(String value, String reason) {
+        runtime.metrics().deviceValueMissing(value);
     }
 
     /** Removes and counts the user properties that only the edge may set. */
@@ -109,14 +136,14 @@ final class PublicationRecords {
 
     /** The record, without the user properties that only the edge may set. */
     Publication of(PublishPacket publish, Placement placement, String client) {
-        Location location = placement.location();
+        ReportedLocation location = placement.location();
         List<UserProperty> others = publish.getUserProperties().asList().stream()
                 .filter(p -> !p.getName().equals(names.entity()) && !reserved.contains(p.getName()))
                 .map(p -> new UserProperty(p.getName(), p.getValue()))
                 .toList();
         return new Publication(
                 publish.getTopic(),
-                location == null ? null : new LonLat(location.lon(), location.lat()),
+                location == null ? null : location.toRecord(placement.byRule()),
                 placement.geofence(),
                 newId(),
                 client,

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.hivemq;
 import com.hivemq.extension.sdk.api.client.parameter.ConnectionInformation;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.hivemq.internal.PublishIntake;
 import io.hereabouts.bridge.publish.PublishRules;
@@ -32,6 +33,7 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
             Security security,
             Sessions sessions,
             Publishing publishing,
+            Devices devices,
             Interceptors.ForSubscribers out) {}
 
     private final Shared edge;
@@ -131,11 +133,11 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
 
     @Override
     public void accept(boolean sessionPresent, ReceivedPublishes received) {
+        connection.acl().ifPresent(acl -> edge.out().named().admitted(connection.client, acl));
         var location = new ConnectionLocation(edge.runtime(), edge.out().subscriptions(), connection);
         var unused =
                 connection.contentFilters().update(edge.out().subscriptions().table());
-        PublishIntake intake = new InboundPublishes(
-                edge.runtime(), edge.security(), edge.publishing(), connection, received, location);
+        PublishIntake intake = new InboundPublishes(edge, connection, received, location);
         pipeline.accept(
                 sessionPresent,
                 isFieldEdge

@@ -17,16 +17,17 @@ import com.hivemq.extension.sdk.api.packets.suback.ModifiableSubackPacket;
 import com.hivemq.extension.sdk.api.packets.subscribe.ModifiableSubscription;
 import com.hivemq.extension.sdk.api.packets.subscribe.RetainHandling;
 import com.hivemq.extension.sdk.api.packets.subscribe.SubackReasonCode;
+import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.hivemq.internal.ReasonCodes;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.bridge.subscription.PendingFilter;
 import io.hereabouts.bridge.subscription.PendingFilter.Verdict;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionService;
-import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
@@ -71,10 +72,10 @@ final class SubscribeInterceptor implements ClientInterceptor {
     private record Subscribe(
             List<PendingFilter> filters, Iterator<PendingFilter> toAuthorize, List<Subscription> wanted) {
 
-        Optional<NeighborhoodId> neighborhood() {
+        Optional<Constraint> withNeighborhood() {
             return wanted.stream()
-                    .map(Subscription::neighborhood)
-                    .filter(NeighborhoodId::hasMembers)
+                    .map(Subscription::constraint)
+                    .filter(constraint -> constraint.described().hasMembers())
                     .findFirst();
         }
     }
@@ -82,14 +83,20 @@ final class SubscribeInterceptor implements ClientInterceptor {
     private final EdgeRuntime runtime;
     private final Security security;
     private final SubscriptionService subscriptions;
+    private final NamedSubscriptions named;
     private final StatusTopics statuses;
     private final ConstraintParser constraints;
 
     SubscribeInterceptor(
-            EdgeRuntime runtime, Security security, SubscriptionService subscriptions, StatusTopics statuses) {
+            EdgeRuntime runtime,
+            Security security,
+            SubscriptionService subscriptions,
+            NamedSubscriptions named,
+            StatusTopics statuses) {
         this.runtime = runtime;
         this.security = security;
         this.subscriptions = subscriptions;
+        this.named = named;
         this.statuses = statuses;
         this.constraints = new ConstraintParser(
                 runtime.config().mqtt().descriptors(), runtime.config().names());
@@ -120,6 +127,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
             this.connection = connection;
             this.rules = new SubscribeRules(
                     constraints,
+                    named,
                     runtime.config().names(),
                     connection.client,
                     connection::maySubscribe,
@@ -251,11 +259,13 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     .map(Verdict::reason)
                     .forEach(reasons);
             subscribe
-                    .neighborhood()
-                    .ifPresent(neighborhood -> statuses.describe(neighborhood, (warning, entities) -> {
+                    .withNeighborhood()
+                    .ifPresent(constraint -> statuses.describe(constraint.described(), (warning, entities) -> {
                         reasons.add(warning);
-                        suback.getUserProperties()
-                                .addUserProperty(runtime.config().names().entities(), String.valueOf(entities));
+                        if (constraint.neighborhood().hasMembers()) {
+                            suback.getUserProperties()
+                                    .addUserProperty(runtime.config().names().entities(), String.valueOf(entities));
+                        }
                     }));
             String text = reasons.build()
                     .filter(reason -> !reason.isEmpty())

@@ -3,6 +3,8 @@ package io.hereabouts.bridge.hivemq;
 import com.hivemq.extension.sdk.api.packets.general.UserProperties;
 import com.hivemq.extension.sdk.api.packets.subscribe.RetainHandling;
 import com.hivemq.extension.sdk.api.packets.subscribe.SubscribePacket;
+import io.hereabouts.bridge.devices.NamedFilter;
+import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.runtime.TimeBudget;
 import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.bridge.subscription.HiddenTopics;
@@ -11,6 +13,7 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -54,6 +57,7 @@ final class SubscribeRules {
     private static final int HIDING_BYTES = HiddenTopics.hide("", "", "").length();
 
     private final ConstraintParser constraints;
+    private final NamedSubscriptions named;
     private final UserPropertyNames names;
     private final TimeBudget budget = new TimeBudget(System.nanoTime());
     private final String client;
@@ -62,11 +66,13 @@ final class SubscribeRules {
 
     SubscribeRules(
             ConstraintParser constraints,
+            NamedSubscriptions named,
             UserPropertyNames names,
             String client,
             Permitted permitted,
             Granted granted) {
         this.granted = granted;
+        this.named = named;
         this.names = names;
         this.constraints = constraints;
         this.client = client;
@@ -118,6 +124,28 @@ final class SubscribeRules {
 
     private Decision decide(String filter, Subscription.Options options, ConstraintParser.Result constraint) {
         SubscribedFilter subscribed = SubscribedFilter.parse(filter);
+        if (!subscribed.topicFilter().value().startsWith(TopicName.NAMED)
+                || !(constraint instanceof ConstraintParser.Valid sent)) {
+            return decide(subscribed, options, constraint);
+        }
+        if (sent.constraint().id() != null) {
+            return new Refuse(
+                    "named_subscription",
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                    filter + ": has its properties from devices.file, expected none in the SUBSCRIBE");
+        }
+        NamedFilter parsed;
+        try {
+            parsed = named.parse(subscribed.topicFilter());
+        } catch (IllegalArgumentException e) {
+            return new Refuse("named_subscription", ReasonCode.TOPIC_FILTER_INVALID, filter + ": " + e.getMessage());
+        }
+        return decide(new SubscribedFilter(subscribed.share(), parsed.topicFilter()), options, parsed.named());
+    }
+
+    private Decision decide(
+            SubscribedFilter subscribed, Subscription.Options options, ConstraintParser.Result constraint) {
+        String filter = subscribed.text();
         TopicFilter inner = subscribed.topicFilter();
         boolean shared = !subscribed.share().isNone();
         boolean status = HiddenTopics.isStatus(inner.value());
@@ -154,7 +182,13 @@ final class SubscribeRules {
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                     names.geofence() + ": AROUND follows one client, and cannot be shared");
         }
-        if (!granted.test(inner, neighborhood, geofence != null)) {
+        if (shared && valid.constraint().detection() != null) {
+            return new Refuse(
+                    "detect",
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                    names.detect() + ": events follow one session, and cannot be shared");
+        }
+        if (!granted.test(inner, neighborhood, valid.constraint().revealsLocations())) {
             return new Refuse(
                     "not_authorized",
                     ReasonCode.NOT_AUTHORIZED,
@@ -162,6 +196,7 @@ final class SubscribeRules {
                             + (neighborhood.isPresent()
                                     ? " in this neighborhood"
                                     : geofence == null ? " without a neighborhood" : "")
+                            + (valid.constraint().moving() == null ? "" : " with a moving stage")
                             + (geofence == null ? "" : " with a geofence"));
         }
         // HiveMQ grants a plain shared subscription no more than QoS 1

@@ -106,7 +106,8 @@ final class UnsubscribeInterceptor implements ClientInterceptor {
         /** A topic filter that is named twice is found once, as if there were two packets (MQTT 5.0 §3.10.4). */
         private static List<UnsubackReasonCode> codes(List<String> filters, List<Subscription> removed) {
             Set<String> existed = new HashSet<>();
-            removed.forEach(subscription -> existed.add(subscription.filter().text()));
+            removed.forEach(
+                    subscription -> existed.add(subscription.subscribed().text()));
             List<UnsubackReasonCode> codes = new ArrayList<>();
             for (String filter : filters) {
                 codes.add(

@@ -14,6 +14,7 @@ import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.Members;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.avro.RetainFlag;
@@ -80,7 +81,7 @@ final class UplinkIntake implements PublishIntake {
                 copy.message().key(),
                 copy.expiresAt() == Long.MAX_VALUE ? null : copy.expiresAt() - now,
                 to.names().stream()
-                        .filter(name -> !name.isGeofenceId())
+                        .filter(name -> name.kind() == NameKind.NEIGHBORHOOD_ID)
                         .map(Constraint.Name::value)
                         .toList(),
                 to.retain() == RetainFlag.RETAINED,
@@ -152,8 +153,8 @@ final class UplinkIntake implements PublishIntake {
     }
 
     private Outcome upload(RelayedPublication relayed) throws UndecodableException {
-        Publication publication =
-                stripped(UplinkProtocol.unwrap(relayed, edge.runtime().now()));
+        Publication publication = stripped(UplinkProtocol.unwrap(
+                relayed, edge.runtime().now(), edge.runtime().config().names()));
         Message message = Message.of(relayed.getKey(), publication, 0);
         Optional<PublishRules.Refuse> refusal =
                 check(message, relayed.getPublication().remaining());
@@ -172,9 +173,9 @@ final class UplinkIntake implements PublishIntake {
                 : publication.getRetain() || message.key().equals(ofTopic)
                         ? ofTopic
                         : Keys.ofPublisher(publication.getPublisher());
-        return new Taken(upload.write(
-                relayed, () -> edge.publishing().write(1, key, accepted).thenRun(() -> edge.publishing()
-                        .count(publication.getQos(), true))));
+        return new Taken(upload.write(relayed, () -> edge.publishing()
+                .write(1, key, edge.publishing().points().locate(key, accepted))
+                .thenRun(() -> edge.publishing().count(publication.getQos(), true))));
     }
 
     private Publication stripped(Publication publication) {

@@ -24,13 +24,17 @@ final class UserPropertySpelling {
                 names.neighborhoodId(),
                 names.geofence(),
                 names.geofenceId(),
-                names.contentFilter());
+                names.contentFilter(),
+                names.hysteresis());
         // with a prefix, the names without it are the site's own
         String prefix = names.prefix();
         return properties.asList().stream()
                 .map(UserProperty::getName)
                 .filter(name -> name.startsWith(prefix) && !own.contains(name))
+                .filter(name -> !name.equals(names.detect()))
                 .flatMap(name -> Spelling.nearest(name, own, MAX_EDITS)
+                        // too short a word for more edits
+                        .or(() -> Spelling.nearest(name, List.of(names.detect()), 1))
                         .map(meant -> "unknown user property " + name + ", expected " + meant)
                         .stream())
                 .findFirst();

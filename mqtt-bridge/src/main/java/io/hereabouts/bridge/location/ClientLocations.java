@@ -3,6 +3,7 @@ package io.hereabouts.bridge.location;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.LocationIndex;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,6 +72,13 @@ public final class ClientLocations {
     /** Null if the client has none, or only one that is too old. */
     public @Nullable Location of(String client) {
         return index.get(client);
+    }
+
+    /** As {@link #of}, with accuracy and time. */
+    public @Nullable ReportedLocation reportedBy(String client) {
+        return of(client) == null
+                ? null
+                : Objects.requireNonNull(last.get(client)).reported();
     }
 
     /** Whether the client has a location, and the area covers it. */

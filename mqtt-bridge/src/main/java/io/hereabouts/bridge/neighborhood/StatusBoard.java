@@ -124,9 +124,9 @@ final class StatusBoard {
     }
 
     private void send(Subscription subscription) {
-        Status status = known.get(subscription.neighborhood());
+        Status status = known.get(subscription.constraint().described());
 
-        if (status == null || !subscription.neighborhood().hasMembers()) {
+        if (status == null || !subscription.constraint().described().hasMembers()) {
             return;
         }
         String id = subscription.name().orElseThrow();
@@ -142,7 +142,7 @@ final class StatusBoard {
      */
     private record Name(String client, NeighborhoodId neighborhood, Optional<String> id) {
         static Name of(Subscription subscription) {
-            return new Name(subscription.client(), subscription.neighborhood(), subscription.name());
+            return new Name(subscription.client(), subscription.constraint().described(), subscription.name());
         }
     }
 }

@@ -40,9 +40,11 @@ public final class PublishRules {
         KAFKA_DOWN,
         LOCATION,
         GEOFENCE,
+        EVENT_TIME,
         TOO_COSTLY,
         NOT_ACTIVE,
         JOURNAL_FULL,
+        DOLLAR_TOPIC,
         MALFORMED,
         BUG
     }

@@ -1,10 +1,14 @@
 package io.hereabouts.bridge.publish;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.EntityPoints;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.Framing;
 import java.util.Optional;
@@ -13,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Decides on what clients publish, and writes it to Kafka. Thread-safe; nothing blocks. */
+/** Decides on what clients publish, and writes it to Kafka. Thread-safe; only the constructor blocks. */
 public final class Publishing {
 
     /** Writes publications without RETAIN: to Kafka, or to the journal of a field edge. */
@@ -52,6 +56,7 @@ public final class Publishing {
     private final Sink writer;
     private final RetainedSink retained;
     private final PublishRules rules;
+    private final EntityPoints points;
     private final BufferLimit qos2 = new BufferLimit(MAX_QOS_2_BYTES);
 
     /** @param known whether an entity may be published about */
@@ -61,6 +66,7 @@ public final class Publishing {
             Sink writer,
             RetainedSink retained,
             Predicate<EntityId> known) {
+        this.points = followPoints(runtime);
         this.runtime = runtime;
         this.kafkaDown = kafkaDown;
         this.writer = writer;
@@ -72,6 +78,25 @@ public final class Publishing {
                 this::canRetain,
                 kafkaDown,
                 writer::full);
+    }
+
+    /** Reads the points for {@code edge.locate-entities}, which blocks, and then follows them while the edge runs. */
+    private static EntityPoints followPoints(EdgeRuntime runtime) {
+        EdgeConfig config = runtime.config();
+        EntityPoints points = new EntityPoints(config.publish().locations().entities());
+        if (!config.publish().locations().entities().isEmpty()) {
+            TopicReader reader = TopicReader.open(config.kafka().committedConsumer(runtime.clientId("points")));
+            // owned at once, in case the reading fails
+            TopicFollower follower = runtime.own(TopicFollower.of(reader, points::apply));
+            reader.assign(config.topics().entities()).readToEnd(points::apply);
+            runtime.follow(follower);
+        }
+        return points;
+    }
+
+    /** Where publications about an entity are that have no location of their own. */
+    public EntityPoints points() {
+        return points;
     }
 
     public PublishRules rules() {

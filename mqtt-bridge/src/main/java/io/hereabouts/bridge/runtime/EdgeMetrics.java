@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.micrometer.core.instrument.Counter;
@@ -8,9 +9,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -40,6 +43,9 @@ public final class EdgeMetrics {
     private final Timer[] latency;
     private final Counter candidates;
     private final Counter filterFailures;
+    private final Map<Event, Counter> events = new EnumMap<>(Event.class);
+    private final Counter lateFixes;
+    private final Counter evictedTracks;
 
     public EdgeMetrics(MeterRegistry registry) {
         this.registry = registry;
@@ -53,6 +59,11 @@ public final class EdgeMetrics {
                 Timer[]::new);
         this.candidates = registry.counter("hereabouts.edge.candidates");
         this.filterFailures = registry.counter("hereabouts.edge.filter.failures");
+        this.lateFixes = registry.counter("hereabouts.edge.fixes.late");
+        this.evictedTracks = registry.counter("hereabouts.edge.tracks.evicted");
+        for (Event event : Event.values()) {
+            events.put(event, registry.counter("hereabouts.edge.events", "event", event.toString()));
+        }
         for (DropReason reason :
                 EnumSet.complementOf(EnumSet.of(DropReason.EDGE_GONE, DropReason.DELIVERY_TOO_LARGE))) {
             register("dropped", Tags.of("reason", reason.tag()), "qos", "0 1 2");
@@ -62,21 +73,24 @@ public final class EdgeMetrics {
                 "will_second_entity will_bad_entity will_unknown_entity will_too_large will_retained_full"
                         + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
                         + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug"
-                        + " location location_pinned will_location will_geofence field_edge");
+                        + " location location_pinned will_location will_geofence will_event_time field_edge");
         refusals("connection", "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header");
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized too_large unknown_entity retained_full kafka_down"
-                        + " dollar_topic bug location geofence too_costly not_active journal_full malformed");
+                        + " dollar_topic bug location geofence event_time too_costly not_active journal_full malformed");
         refusals(
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"
                         + " descriptor hidden_topic malformed_topic_filter not_authorized long_topic_filter"
                         + " deep_topic_filter many_status_filters not_active resolver misspelled_property"
-                        + " repeated_property geofence content_filter shared_around too_costly");
+                        + " repeated_property geofence content_filter shared_around too_costly"
+                        + " detect named_subscription suspended");
         register("ignored", "reason", "undecodable bug failed_batch fenced_owner no_subscription");
         register("leases.lost", "reason", "superseded expired");
         register("security.reloads", "outcome", "applied refused");
+        register("devices.reloads", "outcome", "applied refused");
+        register("devices.missing", "value", "entity location time accuracy");
 
         register("rerouted", "to", "member edge");
         register("statuses", "outcome", "sent not_sent");
@@ -145,6 +159,21 @@ public final class EdgeMetrics {
         filterFailures.increment();
     }
 
+    /** An event was detected for a subscription. */
+    public void event(Event event) {
+        Objects.requireNonNull(events.get(event)).increment();
+    }
+
+    /** A fix has caused no events for a session, because that has had a newer one of the same thing. */
+    public void lateFix() {
+        lateFixes.increment();
+    }
+
+    /** A session has forgotten a moving thing at the memory limit. */
+    public void trackEvicted() {
+        evictedTracks.increment();
+    }
+
     /** A message that goes no further. */
     public void dropped(DropReason reason, int qos) {
         dropped(reason, qos, 1);
@@ -195,6 +224,16 @@ public final class EdgeMetrics {
     /** The security file has changed. */
     public void securityReload(String outcome) {
         count("hereabouts.edge.security.reloads", "outcome", outcome);
+    }
+
+    /** A devices file that has changed was applied or refused. */
+    public void devicesReload(String outcome) {
+        count("hereabouts.edge.devices.reloads", "outcome", outcome);
+    }
+
+    /** A device rule has not found one of its values in a message. */
+    public void deviceValueMissing(String value) {
+        count("hereabouts.edge.devices.missing", "value", value);
     }
 
     /** What became of a will: it was published, or why not. */

@@ -1,22 +1,16 @@
 package io.hereabouts.bridge.security;
 
 import io.hereabouts.bridge.config.SecuritySettings;
-import io.hereabouts.bridge.security.SecurityFile.BadSecurityFileException;
+import io.hereabouts.bridge.config.WatchedFile;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -33,51 +27,24 @@ public final class AccessControl implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
-    /** What becomes of a security file that has changed. */
-    public enum Reload {
-        APPLIED,
-        REFUSED
-    }
-
     private final SecuritySettings settings;
-    private final SecurityFile reader;
-    private final Consumer<Reload> counter;
+    private final WatchedFile<Policy> file;
     private final AuthenticationExecutor executor = new AuthenticationExecutor();
     private final LoginRateLimiter failures = new LoginRateLimiter();
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "hereabouts-access-timer");
         thread.setDaemon(true);
         return thread;
     });
     private final InstantSource clock;
-    /** The bytes of the file when it last came into force. */
-    private byte[] seen;
-
-    /** Those of the key file that it names; none if it names none. */
-    private byte[] seenKeys;
-
-    private String lastProblem = "";
-
-    private volatile Policy policy;
 
     private AccessControl(
-            SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<Reload> counter) {
+            SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<String> counter) {
         this.settings = settings;
         this.clock = clock;
         Path directory = settings.file().toAbsolutePath().getParent();
-        this.reader = new SecurityFile(descriptors, new TokenFile(directory == null ? Path.of("/") : directory, clock));
-        this.counter = counter;
-        try {
-            byte[] file = Files.readAllBytes(settings.file());
-            this.policy = reader.parse(new String(file, StandardCharsets.UTF_8));
-            this.seen = file;
-            this.seenKeys = keys(policy);
-        } catch (IOException e) {
-            throw new IllegalStateException("security.file is '" + settings.file() + "', which cannot be read", e);
-        } catch (BadSecurityFileException e) {
-            throw new IllegalStateException("security.file " + settings.file() + ": " + e.getMessage(), e);
-        }
+        var format = new SecurityFile(descriptors, new TokenFile(directory == null ? Path.of("/") : directory, clock));
+        this.file = new WatchedFile<>("security.file", settings.file(), settings.reload(), format, counter);
     }
 
     /**
@@ -87,12 +54,8 @@ public final class AccessControl implements AutoCloseable {
      * @throws IllegalStateException with everything that is wrong with it
      */
     public static AccessControl open(
-            SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<Reload> counter) {
-        AccessControl access = new AccessControl(settings, descriptors, clock, counter);
-        long millis = settings.reload().toMillis();
-        var unused =
-                access.timer.scheduleWithFixedDelay(access::reloadIfChanged, millis, millis, TimeUnit.MILLISECONDS);
-        return access;
+            SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<String> counter) {
+        return new AccessControl(settings, descriptors, clock, counter);
     }
 
     /** Whether the common name of a client certificate counts as its user name. */
@@ -115,7 +78,7 @@ public final class AccessControl implements AutoCloseable {
         return executor.submit(address, () -> {
             AuthenticationResult outcome;
             try {
-                outcome = Authentication.check(policy, credentials);
+                outcome = Authentication.check(file.content(), credentials);
             } catch (RuntimeException e) {
                 LOG.error("Failed to check the credentials of client {}", Audit.quoted(credentials.client()), e);
                 outcome = new AuthenticationResult.Denied(
@@ -131,27 +94,27 @@ public final class AccessControl implements AutoCloseable {
 
     /** The current ACL of a client that was admitted earlier; empty if it would not be admitted any more. */
     public Optional<Acl> reauthorize(Admission admission) {
-        return Authentication.authorize(policy, admission);
+        return Authentication.authorize(file.content(), admission);
     }
 
     /** Whether a client id belongs to its user as long as the session lasts. */
     public boolean isSameUserOnly() {
-        return policy.sameUser();
+        return file.content().sameUser();
     }
 
     /** The neighborhoods whose entities the file lets somebody publish about. */
     public Set<NeighborhoodDescriptor> authorizedNeighborhoods() {
-        return policy.neighborhoods();
+        return file.content().neighborhoods();
     }
 
     /** Whether publishing depends on the categories of entities. */
     public boolean usesCategories() {
-        return policy.usesCategories();
+        return file.content().usesCategories();
     }
 
     /** Adds a listener, which is called after a changed file has come into force. */
     public void onChange(Runnable listener) {
-        listeners.add(listener);
+        file.onChange(listener);
     }
 
     /** Runs a task once, at this time. */
@@ -160,48 +123,9 @@ public final class AccessControl implements AutoCloseable {
         return timer.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
-    private void reloadIfChanged() {
-        try {
-            byte[] file = Files.readAllBytes(settings.file());
-            // a file that has changed may name other keys, and those that it named may be gone
-            if (Arrays.equals(file, seen) && Arrays.equals(keys(policy), seenKeys)) {
-                lastProblem = "";
-                return;
-            }
-            Policy next = reader.parse(new String(file, StandardCharsets.UTF_8));
-            seenKeys = keys(next);
-            seen = file;
-            policy = next;
-            lastProblem = "";
-            LOG.info("Reloaded security.file {}", settings.file());
-            counter.accept(Reload.APPLIED);
-            listeners.forEach(Runnable::run);
-        } catch (IOException e) {
-            refuseReload("cannot be read: " + e.getMessage());
-        } catch (BadSecurityFileException e) {
-            refuseReload(String.valueOf(e.getMessage()));
-        } catch (RuntimeException e) {
-            LOG.error("Failed to reload security.file {}", settings.file(), e);
-            counter.accept(Reload.REFUSED);
-        }
-    }
-
-    private void refuseReload(String why) {
-        if (!why.equals(lastProblem)) {
-            lastProblem = why;
-            LOG.error("security.file {} is not used, what it said before holds: {}", settings.file(), why);
-            counter.accept(Reload.REFUSED);
-        }
-    }
-
-    /** The key file that the policy names; nothing if it names none. */
-    private static byte[] keys(Policy policy) throws IOException {
-        Optional<Path> file = policy.tokens().flatMap(TokenRules::file);
-        return file.isPresent() ? Files.readAllBytes(file.get()) : new byte[0];
-    }
-
     @Override
     public void close() {
+        file.close();
         timer.shutdownNow();
         executor.close();
     }

@@ -34,6 +34,14 @@ public final class Acl {
             topics = List.copyOf(topics);
         }
 
+        /** A moving stage reveals as much as a geofence, unless the grant prescribes it. */
+        private boolean isOwnMovingStage(Optional<NeighborhoodDescriptor> requested) {
+            return requested.flatMap(NeighborhoodDescriptor::movingStage).isPresent()
+                    && !(within instanceof SubscribeScope.Some some
+                            && some.neighborhoods()
+                                    .contains(requested.orElseThrow().id()));
+        }
+
         private String canonical() {
             return Canonical.text(
                     geofences ? "subscribe with geofences" : "subscribe", Stream.of(text(topics), within.canonical()));
@@ -81,7 +89,7 @@ public final class Acl {
         for (Subscribe grant : subscribing) {
             if ((membersOnly || grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)))
                     && grant.within().covers(neighborhood)
-                    && (grant.geofences() || !geofence)) {
+                    && (grant.geofences() || !(geofence || grant.isOwnMovingStage(neighborhood)))) {
                 return true;
             }
         }

@@ -8,10 +8,10 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.Generations;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -76,7 +76,7 @@ public final class Security {
                         settings,
                         new DescriptorParser(config.mqtt().descriptors()),
                         runtime.clock(),
-                        reload -> runtime.metrics().securityReload(reload.name().toLowerCase(Locale.ROOT)))));
+                        runtime.metrics()::securityReload)));
         entities.load(() -> access.map(AccessControl::usesCategories).orElse(false));
         access.ifPresent(file -> runtime.afterStart(() -> {
             Runnable follow = () -> {
@@ -110,12 +110,13 @@ public final class Security {
     }
 
     /**
-     * Whether a client may publish.
+     * Whether a client may publish. Nobody may below {@link TopicName#NAMED}, even without a security file.
      *
      * @param acl of the client; empty if it has not been authenticated
      */
     public boolean mayPublish(Optional<Acl> acl, String topic, Optional<EntityId> entity) {
-        return access.isEmpty() || (acl.isPresent() && acl.get().mayPublish(topic, entity, entities));
+        return !topic.startsWith(TopicName.NAMED)
+                && (access.isEmpty() || (acl.isPresent() && acl.get().mayPublish(topic, entity, entities)));
     }
 
     /** As {@link #mayPublish}, for a subscription; the neighborhood is empty for a plain one. */

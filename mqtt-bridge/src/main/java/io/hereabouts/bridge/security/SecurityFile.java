@@ -1,10 +1,8 @@
 package io.hereabouts.bridge.security;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.hereabouts.bridge.config.InvalidFileException;
+import io.hereabouts.bridge.config.WatchedFile;
+import io.hereabouts.bridge.config.Yaml;
 import io.hereabouts.bridge.security.Policy.User;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.geofence.Location;
@@ -13,29 +11,16 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Template;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /** Reads the security file: YAML, so JSON too. All errors are reported together. Immutable. */
-final class SecurityFile {
-
-    /** The security file is invalid and is not used. */
-    static final class BadSecurityFileException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        BadSecurityFileException(String message) {
-            super(message, null, false, false);
-        }
-    }
-
-    private static final ObjectMapper YAML = new ObjectMapper(YAMLFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build());
+final class SecurityFile implements WatchedFile.Format<Policy> {
 
     private final DescriptorParser descriptors;
     private final TokenFile tokens;
@@ -45,27 +30,14 @@ final class SecurityFile {
         this.tokens = tokens;
     }
 
-    /** @throws BadSecurityFileException with a line for each thing that is wrong */
-    Policy parse(String text) throws BadSecurityFileException {
-        JsonNode root;
-        try {
-            root = YAML.readTree(text);
-        } catch (JsonProcessingException e) {
-            throw new BadSecurityFileException(
-                    e.getOriginalMessage().lines().findFirst().orElse("no YAML")
-                            + (e.getLocation() == null
-                                    ? ""
-                                    : ", line " + e.getLocation().getLineNr()));
-        }
-        List<String> problems = new ArrayList<>();
-        if (!root.isObject()) {
-            throw new BadSecurityFileException("expected a mapping with 'users' and 'roles'");
-        }
-        Policy policy = policy(Yaml.of(root, problems));
-        if (!problems.isEmpty()) {
-            throw new BadSecurityFileException(String.join("; ", problems));
-        }
-        return policy;
+    @Override
+    public Optional<Path> included(Policy policy) {
+        return policy.tokens().flatMap(TokenRules::file);
+    }
+
+    @Override
+    public Policy parse(String text) throws InvalidFileException {
+        return Yaml.read(text, "'users' and 'roles'", this::policy);
     }
 
     private Policy policy(Yaml file) {
@@ -95,10 +67,8 @@ final class SecurityFile {
     }
 
     private static User user(Yaml written, Set<String> roles) {
-        Optional<PasswordHash> password =
-                written.text("password").flatMap(text -> valid(written, "password", text, PasswordHash::parse));
-        Optional<Location> location =
-                written.text("location").flatMap(text -> valid(written, "location", text, GeofenceCodec::readLocation));
+        Optional<PasswordHash> password = written.parsed("password", PasswordHash::parse);
+        Optional<Location> location = written.parsed("location", GeofenceCodec::readLocation);
         return new User(password, onlyRoles(written, roles), location);
     }
 
@@ -129,9 +99,12 @@ final class SecurityFile {
             List<Category> categories = new ArrayList<>();
             List<NeighborhoodDescriptor> neighborhoodsOf = new ArrayList<>();
             about.ifPresent(a -> {
-                ids.addAll(all(a, "entities", EntityPattern.Form::parse));
-                categories.addAll(all(a, "categories", Category::of));
+                ids.addAll(a.allParsed("entities", EntityPattern.Form::parse));
+                categories.addAll(a.allParsed("categories", Category::of));
                 neighborhoodsOf.addAll(neighborhoodsOf(a, named));
+                if (neighborhoodsOf.stream().anyMatch(each -> each.movingStage().isPresent())) {
+                    a.problem("neighborhoods", "has one with a moving stage, which a publisher could claim to be in");
+                }
                 if (ids.isEmpty() && categories.isEmpty() && neighborhoodsOf.isEmpty()) {
                     a.problem("", "expected entities, categories or neighborhoods, or the word 'anything'");
                 }
@@ -148,7 +121,7 @@ final class SecurityFile {
             List<Category> categories = new ArrayList<>();
             within.ifPresent(w -> {
                 neighborhoodsOf.addAll(neighborhoodsOf(w, named));
-                categories.addAll(all(w, "categories", Category::of));
+                categories.addAll(w.allParsed("categories", Category::of));
                 if (neighborhoodsOf.isEmpty() && categories.isEmpty()) {
                     w.problem("", "expected neighborhoods or categories");
                 }
@@ -171,7 +144,7 @@ final class SecurityFile {
         if (!grant.has("topics")) {
             grant.problem("topics", "is missing");
         }
-        return all(grant, "topics", text -> {
+        return grant.allParsed("topics", text -> {
             Template template = GrantVariables.parse(text);
             if (text.startsWith("$share/")) {
                 throw new IllegalArgumentException(
@@ -186,27 +159,12 @@ final class SecurityFile {
     }
 
     private static List<NeighborhoodDescriptor> neighborhoodsOf(Yaml at, Map<String, NeighborhoodDescriptor> named) {
-        return all(at, "neighborhoods", name -> {
+        return at.allParsed("neighborhoods", name -> {
             NeighborhoodDescriptor found = named.get(name);
             if (found == null) {
                 throw new IllegalArgumentException("'" + name + "' is not among the neighborhoods of this file");
             }
             return found;
         });
-    }
-
-    private static <T> List<T> all(Yaml at, String key, Function<String, T> parse) {
-        List<T> all = new ArrayList<>();
-        at.texts(key).forEach(text -> valid(at, key, text, parse).ifPresent(all::add));
-        return all;
-    }
-
-    private static <T> Optional<T> valid(Yaml at, String key, String text, Function<String, T> parse) {
-        try {
-            return Optional.of(parse.apply(text));
-        } catch (IllegalArgumentException e) {
-            at.problem(key, String.valueOf(e.getMessage()));
-            return Optional.empty();
-        }
     }
 }

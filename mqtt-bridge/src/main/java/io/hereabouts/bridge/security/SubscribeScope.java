@@ -61,9 +61,10 @@ sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScop
         }
 
         private boolean selectsOnly(NeighborhoodDescriptor descriptor) {
-            return descriptor.select().stream()
-                    .flatMap(stage -> descriptor.stages().get(stage).categories().stream())
-                    .allMatch(found -> categories.stream().anyMatch(c -> c.selects(found)));
+            return !descriptor.takesAnyEntity()
+                    && descriptor.select().stream()
+                            .flatMap(stage -> descriptor.stages().get(stage).categories().stream())
+                            .allMatch(found -> categories.stream().anyMatch(c -> c.selects(found)));
         }
     }
 }

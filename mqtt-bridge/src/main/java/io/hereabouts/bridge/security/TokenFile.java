@@ -6,6 +6,7 @@ import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
+import io.hereabouts.bridge.config.Yaml;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.MalformedURLException;

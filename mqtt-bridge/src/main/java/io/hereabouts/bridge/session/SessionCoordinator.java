@@ -59,7 +59,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
                 will -> features.wills()
                         .publish(will.at(features.table()
                                 .locations()
-                                .of(will.publication().getPublisher()))),
+                                .reportedBy(will.publication().getPublisher()))),
                 edge.metrics(),
                 this::changed);
         SessionEncoder encoder =

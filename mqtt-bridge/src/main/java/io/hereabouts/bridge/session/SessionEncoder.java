@@ -2,6 +2,7 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.StoredOutbox;
+import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
@@ -9,6 +10,7 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.kafka.SessionKey;
@@ -84,6 +86,7 @@ final class SessionEncoder {
         written.hasQueue = session != null && (session.isPersistent() || session.outbox.isCatchingUp());
         boolean hasCursor = written.hasQueue || !parts.isEmpty();
         StoredQueue queue = null;
+        StoredEvents events = null;
         if (session != null) {
             subscriptions.ofClient(own.client).forEach(each -> parts.put(SubscriptionCodec.part(each), each));
         }
@@ -91,6 +94,11 @@ final class SessionEncoder {
             StoredOutbox outbox = deliveries.encode(session.outbox, lagging);
             outbox.pages().forEach((number, page) -> parts.put(SessionKey.PAGE_PREFIX + number, page));
             queue = outbox.queue();
+            Events.Stored state = deliveries.events().encode(own.client).orElse(null);
+            if (state != null) {
+                state.pages().forEach((number, page) -> parts.put(SessionKey.TRACKS_PREFIX + number, page));
+                events = state.cursor();
+            }
             written.lagging = lagging;
             written.listsCopies = !session.outbox.isEmpty();
             written.offset = deliveries.position().offset();
@@ -105,7 +113,7 @@ final class SessionEncoder {
         if (hasCursor || written.hasCursor) {
             out.add(new SessionLog.Entry(
                     own.key(SessionKey.CURSOR),
-                    hasCursor ? Framing.encode(cursor(own, session, queue, subscriptions)) : null));
+                    hasCursor ? Framing.encode(cursor(own, session, queue, events, subscriptions)) : null));
         }
         written.hasCursor = hasCursor;
         for (String part : List.copyOf(written.parts.keySet())) {
@@ -117,12 +125,16 @@ final class SessionEncoder {
     }
 
     static SessionCursor cursor(
-            OwnClaim own, @Nullable Session session, @Nullable StoredQueue queue, SubscriptionTable subscriptions) {
+            OwnClaim own,
+            @Nullable Session session,
+            @Nullable StoredQueue queue,
+            @Nullable StoredEvents events,
+            SubscriptionTable subscriptions) {
         boolean released = own.phase == OwnClaim.Phase.GONE;
         LastLocation last = subscriptions.locations().last(own.client);
         StoredLocation location = last == null ? null : last.toRecord();
         if (session == null) {
-            return new SessionCursor(0L, 0L, "", released, List.of(), location, null);
+            return new SessionCursor(0L, 0L, "", released, List.of(), location, null, null);
         }
         Long disconnectedAt = session.connection == null ? session.disconnectedAt : null;
         return new SessionCursor(
@@ -132,7 +144,8 @@ final class SessionEncoder {
                 released,
                 session.received.toList(),
                 location,
-                queue);
+                queue,
+                events);
     }
 
     private static byte[] bytes(Object part) {

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outbox;
 import io.hereabouts.bridge.delivery.StoredOutbox;
+import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.runtime.SessionListener;
@@ -16,13 +17,13 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.ReceivedPublish;
 import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.StoredClaim;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.UndecodableException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,6 +100,7 @@ final class SessionStates {
             session.restored = true;
             session.movedHere = !stored.id().equals(own.id);
             SubscriptionCodec.decode(stored).forEach(subscription -> subscriptions.restore(subscription, now));
+            Optional.ofNullable(cursor.getEvents()).ifPresent(events -> restoreEvents(stored, events));
             deliveries.resume(outbox);
             listeners.forEach(listener -> listener.restored(own.client));
         } else {
@@ -107,17 +109,28 @@ final class SessionStates {
         }
     }
 
+    private void restoreEvents(StoredClaim stored, StoredEvents events) {
+        try {
+            deliveries
+                    .events()
+                    .restore(
+                            stored.client(),
+                            new Events.Stored(
+                                    events,
+                                    stored.pages(SessionKey.TRACKS_PREFIX, events.getFirstPage(), events.getPages())));
+        } catch (UndecodableException e) {
+            LOG.warn(
+                    "Cannot read the event state of client {}; things may enter again: {}",
+                    stored.client(),
+                    e.getMessage());
+        }
+    }
+
     private @Nullable Outbox decode(StoredClaim stored, @Nullable StoredQueue queue) {
         if (queue == null) {
             return null;
         }
-        Map<Long, byte[]> pages = new HashMap<>();
-        for (long number = queue.getFirstPage(); number < queue.getFirstPage() + queue.getPages(); number++) {
-            byte[] page = stored.part(SessionKey.PAGE_PREFIX + number);
-            if (page != null) {
-                pages.put(number, page);
-            }
-        }
+        Map<Long, byte[]> pages = stored.pages(SessionKey.PAGE_PREFIX, queue.getFirstPage(), queue.getPages());
         try {
             LogPosition acknowledged = edge.peers()
                     .checkpoint(stored.edge())

@@ -79,8 +79,19 @@ public final class SessionTransfer {
         SubscriptionTable table = features.subscriptions().table();
         StoredQueue queue =
                 StoredOutbox.toResume(session.outbox, features.deliveries().position());
+        features.deliveries()
+                .events()
+                .retain(client, queue.getOffset(), features.deliveries().offsetOf(session.outbox));
         return Optional.of(new Snapshot(
-                own.claim.getUser(), SessionEncoder.cursor(own, session, queue, table), table.ofClient(client)));
+                own.claim.getUser(), SessionEncoder.cursor(own, session, queue, null, table), table.ofClient(client)));
+    }
+
+    /** The cursor of a session that has just been exported, with its event state. Linear in that. */
+    public SessionCursor withEvents(String client, Snapshot session) {
+        long from = session.cursor().getQueue().getOffset();
+        return SessionCursor.newBuilder(session.cursor())
+                .setEvents(features.deliveries().events().export(client, from).orElse(null))
+                .build();
     }
 
     /** Makes it the session that the client resumes. That waits some seconds for {@link #release}. */

@@ -90,6 +90,8 @@ public final class Sessions {
         runtime.sampledGauge("hereabouts.edge.in.flight", () -> outboxes.total(Outboxes.Backlog::inFlight));
         runtime.sampledGauge("hereabouts.edge.queued", () -> outboxes.total(Outboxes.Backlog::waiting));
         runtime.sampledGauge("hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
+        runtime.sampledGauge(
+                "hereabouts.edge.tracks.bytes", features.deliveries().events()::bytes);
     }
 
     /** Completes with whether the client id belongs to another user, on this edge or any other. */

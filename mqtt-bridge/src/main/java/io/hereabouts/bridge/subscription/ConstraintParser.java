@@ -2,11 +2,13 @@ package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
@@ -37,17 +39,28 @@ public final class ConstraintParser {
         }
     }
 
+    /** Each event has the name in a user property. */
+    private static final int MAX_EVENT_NAME = 256;
+
     private final DescriptorParser descriptors;
     private final UserPropertyNames names;
+    private final List<String> demanding;
 
     public ConstraintParser(DescriptorLimits limits, UserPropertyNames names) {
         this.descriptors = new DescriptorParser(limits);
         this.names = names;
+        this.demanding = List.of(
+                names.neighborhood(),
+                names.geofence(),
+                names.contentFilter(),
+                names.detect(),
+                names.dwell(),
+                names.hysteresis());
     }
 
     /** @param properties the values of the user properties with a name, in order */
     public Result parse(Function<String, List<String>> properties) {
-        for (String name : List.of(names.neighborhood(), names.geofence(), names.contentFilter())) {
+        for (String name : demanding) {
             int count = properties.apply(name).size();
             if (count > 1) {
                 return new Invalid(
@@ -69,9 +82,7 @@ public final class ConstraintParser {
         }
         Function<String, Optional<String>> only =
                 name -> properties.apply(name).stream().findFirst();
-        if (Stream.of(names.neighborhood(), names.geofence(), names.contentFilter())
-                .map(only)
-                .allMatch(Optional::isEmpty)) {
+        if (demanding.stream().map(only).allMatch(Optional::isEmpty)) {
             return ids.isEmpty()
                     ? new Valid(Constraint.NONE, Optional.empty())
                     : new Invalid(
@@ -79,12 +90,37 @@ public final class ConstraintParser {
                             idProperty + ": given without " + names.neighborhood() + ", " + names.geofence() + " or "
                                     + names.contentFilter());
         }
-        return parse(ids.isEmpty() ? null : new Constraint.Name(ids.get(0), !geofenceIds.isEmpty()), only);
+        NameKind kind = geofenceIds.isEmpty() ? NameKind.NEIGHBORHOOD_ID : NameKind.GEOFENCE_ID;
+        Result result = parse(ids.isEmpty() ? null : new Constraint.Name(ids.get(0), kind), only);
+        return result instanceof Valid valid && valid.constraint.detection() != null ? detecting(valid) : result;
+    }
+
+    private Result detecting(Valid valid) {
+        if (!valid.constraint.isFenced()) {
+            return new Invalid(
+                    "detect",
+                    names.detect() + ": needs " + names.geofence() + ", or a neighborhood with a moving stage");
+        }
+        return valid.constraint.name().orElseThrow().length() > MAX_EVENT_NAME
+                ? new Invalid(
+                        "detect",
+                        names.detect() + ": the subscription's name is longer than " + MAX_EVENT_NAME + " characters")
+                : valid;
     }
 
     private Result parse(Constraint.@Nullable Name id, Function<String, Optional<String>> property) {
         Geofence geofence;
         ContentFilter filter;
+        Detection detection;
+        try {
+            detection = Detection.parse(
+                            property.apply(names.detect()),
+                            property.apply(names.dwell()),
+                            property.apply(names.hysteresis()))
+                    .orElse(null);
+        } catch (IllegalArgumentException e) {
+            return new Invalid("detect", names.prefix() + e.getMessage());
+        }
         try {
             geofence = property.apply(names.geofence())
                     .map(GeofenceCodec::readSent)
@@ -101,12 +137,20 @@ public final class ConstraintParser {
         }
         Optional<String> text = property.apply(names.neighborhood());
         if (text.isEmpty()) {
-            return new Valid(Constraint.of(id, routing(geofence), "", geofence, filter), Optional.empty());
+            // an exit may be anywhere
+            NeighborhoodId region = detection == null ? routing(geofence) : Region.EARTH.id();
+            return new Valid(Constraint.of(id, region, "", geofence, filter, detection), Optional.empty());
         }
         try {
             NeighborhoodDescriptor descriptor = descriptors.parse(text.get());
             return new Valid(
-                    Constraint.of(id, descriptor.id(), descriptor.canonicalText(), geofence, filter),
+                    Constraint.of(
+                            id,
+                            descriptor.takesAnyEntity() ? Region.EARTH.id() : descriptor.id(),
+                            descriptor.canonicalText(),
+                            geofence,
+                            filter,
+                            detection),
                     Optional.of(descriptor));
         } catch (InvalidDescriptorException e) {
             return new Invalid("descriptor", names.neighborhood() + ": " + e.getMessage());

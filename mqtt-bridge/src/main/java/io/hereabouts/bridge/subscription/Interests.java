@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -261,11 +260,6 @@ final class Interests {
     boolean isSettled(Interest interest) {
         State state = states.get(interest);
         return state == null || state.refused || isActive(state);
-    }
-
-    /** Empty if nobody holds the interest. */
-    Optional<String> descriptor(Interest interest) {
-        return Optional.ofNullable(states.get(interest)).map(state -> state.descriptor);
     }
 
     boolean contains(Interest interest) {

@@ -1,7 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.model.geofence.Area;
-import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
@@ -80,7 +79,18 @@ public record Subscription(
         return !share.isNone();
     }
 
-    /** As the client named it. */
+    /** As the client named it: {@link #filter}, with the prefix of a named subscription. */
+    public SubscribedFilter subscribed() {
+        return constraint.isByTopic()
+                ? new SubscribedFilter(share, TopicFilter.parse(name().orElseThrow() + "/" + topicFilter.value()))
+                : filter();
+    }
+
+    Subscription with(Constraint other) {
+        return new Subscription(client, topicFilter, share, other, options);
+    }
+
+    /** Share name and topic filter. */
     public SubscribedFilter filter() {
         return new SubscribedFilter(share, topicFilter);
     }
@@ -125,16 +135,9 @@ public record Subscription(
         return new Interest(neighborhood(), topicFilter, groupName(), edge);
     }
 
-    /** The interest by which this edge learns the area of its {@code ENTITY} geofence; nothing is routed for it. */
-    Optional<Interest> areaInterest(EdgeId edge) {
-        return constraint.geofence() instanceof Geofence.OfEntity entity
-                ? Optional.of(new Interest(entity.id(), HiddenTopics.ACCESS, edge))
-                : Optional.empty();
-    }
-
     /** Whether its region changes with the area of its geofence. */
     boolean changesRegion() {
-        return constraint.follows() && neighborhood().isRegion() && !isShared();
+        return constraint.follows() && neighborhood().isRegion() && !isShared() && constraint.detection() == null;
     }
 
     /** The same, routed by the region of this area; by none that has a location if it is null. */

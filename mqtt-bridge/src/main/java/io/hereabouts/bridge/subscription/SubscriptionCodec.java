@@ -1,8 +1,10 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.filter.ContentFilter;
+import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.SessionKey;
@@ -30,11 +32,14 @@ public final class SubscriptionCodec {
                 subscription.name().orElse(""),
                 subscription.neighborhood().value(),
                 constraint.descriptor(),
-                constraint.id() != null && constraint.id().isGeofenceId(),
+                constraint.id() == null
+                        ? NameKind.NEIGHBORHOOD_ID
+                        : constraint.id().kind(),
                 constraint.geofence() == null ? "" : GeofenceCodec.write(constraint.geofence()),
                 constraint.contentFilter() == null
                         ? ""
                         : constraint.contentFilter().expression(),
+                constraint.detection() == null ? "" : constraint.detection().canonicalText(),
                 options.qos(),
                 options.noLocal(),
                 options.retainAsPublished(),
@@ -56,13 +61,14 @@ public final class SubscriptionCodec {
             Constraint constraint = stored.getNeighborhoodId().isEmpty()
                     ? Constraint.NONE
                     : Constraint.of(
-                            new Constraint.Name(stored.getNeighborhoodId(), stored.getIsGeofenceId()),
+                            new Constraint.Name(stored.getNeighborhoodId(), stored.getNameKind()),
                             NeighborhoodId.of(stored.getNeighborhood()),
                             stored.getDescriptor(),
                             stored.getGeofence().isEmpty() ? null : GeofenceCodec.read(stored.getGeofence()),
                             stored.getContentFilter().isEmpty()
                                     ? null
-                                    : ContentFilter.compile(stored.getContentFilter()));
+                                    : ContentFilter.compile(stored.getContentFilter()),
+                            stored.getDetection().isEmpty() ? null : Detection.ofCanonical(stored.getDetection()));
             Subscription.Options options = new Subscription.Options(
                     stored.getQos(),
                     stored.getNoLocal(),

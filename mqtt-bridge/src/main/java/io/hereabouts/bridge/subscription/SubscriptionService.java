@@ -5,7 +5,6 @@ import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.PendingFilter.Verdict;
 import io.hereabouts.model.geofence.Area;
-import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
@@ -77,9 +76,7 @@ public final class SubscriptionService {
         runtime.every(Peers.ROUND, this::storeLocations);
         runtime.beforeClose(() -> runtime.loop().execute(this::storeLocations));
         runtime.every(EdgeRuntime.SWEEP, regions::retry);
-        runtime.every(EdgeRuntime.SWEEP, () -> subscriptions.table().retainAreas(entity -> subscriptions
-                .entityOf(new Geofence.OfEntity(entity).id())
-                .isPresent()));
+        runtime.every(EdgeRuntime.SWEEP, () -> subscriptions.table().retainAreas(subscriptions::wantsArea));
         runtime.sampledGauge("hereabouts.edge.located", subscriptions.table().locations()::size);
         runtime.sampledGauge("hereabouts.edge.constraint.bytes", subscriptions.table()::constraintBytes);
     }
@@ -119,15 +116,15 @@ public final class SubscriptionService {
     }
 
     /**
-     * A resolver has sent the area of an {@code ENTITY} geofence, if the neighborhood stands for one. For the edge's
-     * thread, before the request is answered.
+     * A resolver has sent the area of an {@code ENTITY} geofence or a moving stage, if the neighborhood has one. For
+     * the edge's thread, before the request is answered.
      *
      * @param area null if the entity is gone or no area
      */
     public void resolved(NeighborhoodId neighborhood, @Nullable Area area) {
-        subscriptions.entityOf(neighborhood).ifPresent(entity -> {
-            var unused = regions.follow(subscriptions.table().changed(entity, area));
-        });
+        if (subscriptions.wantsArea(neighborhood)) {
+            var unused = regions.follow(subscriptions.table().changed(neighborhood, area));
+        }
     }
 
     /**
@@ -153,6 +150,35 @@ public final class SubscriptionService {
             }
         });
         return new PendingFilter(verdict, Optional.of(stored -> finish(pending.get(), stored)));
+    }
+
+    /**
+     * Gives a subscription another constraint of the same name, as a SUBSCRIBE would; its client may be offline. For the
+     * edge's thread, where the result completes, too. Changes nothing if the subscription is replaced or removed first.
+     */
+    public CompletableFuture<Verdict> replace(Subscription served, Constraint wanted) {
+        CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+        PendingSubscription pending = subscriptions.begin(
+                served.with(wanted),
+                runtime.now(),
+                runtime.config().timing().subscribeTimeout().toMillis(),
+                completing(verdict));
+        PendingFilter filter = new PendingFilter(verdict, Optional.of(stored -> finish(pending, stored)));
+        return verdict.thenCompose(decided -> {
+            CompletableFuture<Verdict> done = new CompletableFuture<>();
+            acknowledge(
+                    served.client(),
+                    List.of(filter),
+                    index -> served.equals(table().get(served.key())),
+                    () -> done.complete(decided));
+            return done;
+        });
+    }
+
+    /** Makes a subscription match nothing, at once. For the edge's thread. */
+    public void suspend(Subscription served) {
+        subscriptions.restore(served.with(served.constraint().suspended()), runtime.now());
+        var unused = sessions.store(served.client());
     }
 
     private PendingSubscription.Outcome completing(CompletableFuture<Verdict> verdict) {
@@ -233,7 +259,7 @@ public final class SubscriptionService {
         return runtime.loop()
                 .submit(() -> subscriptions.remove(subscriptions.table().ofClient(client).stream()
                         .filter(s -> sessions.isCurrent(client, connection))
-                        .filter(s -> filters.contains(s.filter().text()))
+                        .filter(s -> filters.contains(s.subscribed().text()))
                         .filter(s -> names.isEmpty()
                                 || HiddenTopics.isStatus(s.filter().text())
                                 || names.contains(s.name().orElse("")))

@@ -1,13 +1,14 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Intersection;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -30,6 +31,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubscriptionTable {
 
+    /** Follows the subscriptions to events, which are not among the table's {@linkplain #forEachCandidate candidates}. */
+    public interface DetectionListener {
+
+        /** It is new, replaces one with its key, or has another area, which may be none. */
+        void put(Subscription subscription, @Nullable Area area);
+
+        void removed(Subscription subscription);
+    }
+
     private final Map<String, Map<Subscription.Key, Subscription>> byClient = new HashMap<>();
     private final Map<Long, OfHandle> byHandle = new HashMap<>();
     /** Shared subscriptions by neighborhood, because their handles are those of their groups. */
@@ -37,16 +47,17 @@ public final class SubscriptionTable {
 
     private final Map<String, Set<Subscription>> unrouted = new HashMap<>();
 
-    /** Those whose geofence follows their client, and those whose geofence follows an entity. */
+    /** Those whose geofence follows their client, and those whose area the resolver sends. */
     private final Map<String, Set<Subscription>> around = new HashMap<>();
 
-    private final Map<EntityId, Set<Subscription>> ofEntity = new HashMap<>();
+    private final Map<NeighborhoodId, Set<Subscription>> ofResolvedArea = new HashMap<>();
     private final Set<String> fieldEdges = new HashSet<>();
-    private final Map<EntityId, Area> entityAreas = new HashMap<>();
+    private final Map<NeighborhoodId, Area> resolvedAreas = new HashMap<>();
 
     /** By client, the memory of its geofences and content filters. */
     private final Map<String, Long> bytesOf = new HashMap<>();
 
+    private final List<DetectionListener> listeners = new ArrayList<>(1);
     private final ClientLocations locations;
     private final ToLongFunction<Subscription> handles;
     private long bytes;
@@ -59,6 +70,19 @@ public final class SubscriptionTable {
     SubscriptionTable(ClientLocations locations, ToLongFunction<Subscription> handles) {
         this.locations = locations;
         this.handles = handles;
+    }
+
+    /** To be called before the first subscription is added. */
+    public void addListener(DetectionListener listener) {
+        listeners.add(listener);
+    }
+
+    private void notifyListeners(@Nullable Subscription before, @Nullable Subscription after) {
+        if (after != null && after.constraint().detection() != null) {
+            listeners.forEach(listener -> listener.put(after, areaOf(after)));
+        } else if (before != null && before.constraint().detection() != null) {
+            listeners.forEach(listener -> listener.removed(before));
+        }
     }
 
     /** Adds the subscription; returns the one with the same key that it replaces. */
@@ -82,12 +106,14 @@ public final class SubscriptionTable {
         byHandle.computeIfAbsent(handles.applyAsLong(subscription), h -> new OfHandle())
                 .add(subscription, areaOf(subscription));
         account(subscription, 1);
+        notifyListeners(previous, subscription);
         Geofence geofence = subscription.constraint().geofence();
         if (geofence instanceof Geofence.Around) {
             around.computeIfAbsent(subscription.client(), client -> new HashSet<>(2))
                     .add(subscription);
-        } else if (geofence instanceof Geofence.OfEntity of) {
-            ofEntity.computeIfAbsent(of.entity(), entity -> new HashSet<>(2)).add(subscription);
+        }
+        for (NeighborhoodId id : subscription.constraint().resolvedAreas().keySet()) {
+            ofResolvedArea.computeIfAbsent(id, same -> new HashSet<>(2)).add(subscription);
         }
         if (subscription.isShared()) {
             shared.computeIfAbsent(subscription.neighborhood(), n -> new LinkedHashSet<>())
@@ -113,6 +139,7 @@ public final class SubscriptionTable {
         if (removed != null) {
             size--;
             unlink(removed);
+            notifyListeners(removed, null);
         }
         return removed;
     }
@@ -174,14 +201,36 @@ public final class SubscriptionTable {
         return locations;
     }
 
-    /** The present area of its geofence; null if it has no geofence, or that has nothing to follow. */
+    /**
+     * Where its geofence and its moving stage both hold at present; null if it has neither, or if one of them has
+     * nothing to follow.
+     */
     public @Nullable Area areaOf(Subscription subscription) {
+        Constraint constraint = subscription.constraint();
+        Area fence = geofenceOf(subscription);
+        if (constraint.moving() == null) {
+            return fence;
+        }
+        Area stage = resolvedArea(constraint.moving());
+        if (constraint.geofence() == null) {
+            return stage;
+        }
+        return fence == null || stage == null ? null : new Intersection(fence, stage);
+    }
+
+    /** The area that the resolver has sent for a moving stage or an {@code ENTITY} geofence. */
+    public @Nullable Area resolvedArea(NeighborhoodId id) {
+        return resolvedAreas.get(id);
+    }
+
+    /** The present area of its geofence; null if it has no geofence, or that has nothing to follow. */
+    public @Nullable Area geofenceOf(Subscription subscription) {
         Geofence geofence = subscription.constraint().geofence();
         if (geofence instanceof Geofence.Around circle) {
             Location location = locations.of(subscription.client());
             return location == null ? null : circle.at(location);
         }
-        return geofence instanceof Geofence.OfEntity of ? entityAreas.get(of.entity()) : (Area) geofence;
+        return geofence instanceof Geofence.OfEntity of ? resolvedArea(of.id()) : (Area) geofence;
     }
 
     /** The client's location has changed; returns the subscriptions that have followed it. */
@@ -189,11 +238,14 @@ public final class SubscriptionTable {
         return reindex(around.getOrDefault(client, Set.of()));
     }
 
-    /** The entity has another area, or none; returns the subscriptions that have followed it. */
-    List<Subscription> changed(EntityId entity, @Nullable Area area) {
-        Area before = area == null ? entityAreas.remove(entity) : entityAreas.put(entity, area);
+    /** The resolver has sent another area, or none; returns the subscriptions that have followed it. */
+    List<Subscription> changed(NeighborhoodId id, @Nullable Area area) {
+        if (Objects.equals(area, resolvedArea(id))) {
+            return List.of();
+        }
+        Area before = area == null ? resolvedAreas.remove(id) : resolvedAreas.put(id, area);
         bytes += Constraint.bytes(area) - Constraint.bytes(before);
-        return reindex(ofEntity.getOrDefault(entity, Set.of()));
+        return reindex(ofResolvedArea.getOrDefault(id, Set.of()));
     }
 
     private List<Subscription> reindex(Set<Subscription> followers) {
@@ -201,13 +253,14 @@ public final class SubscriptionTable {
             OfHandle ofHandle = Objects.requireNonNull(byHandle.get(handles.applyAsLong(each)));
             ofHandle.unindex(each);
             ofHandle.index(each, areaOf(each));
+            notifyListeners(each, each);
         }
         return List.copyOf(followers);
     }
 
-    /** Forgets the areas of entities that nobody follows any more. */
-    void retainAreas(Predicate<EntityId> wanted) {
-        entityAreas.keySet().stream().filter(wanted.negate()).toList().forEach(entity -> changed(entity, null));
+    /** Forgets the resolved areas that nobody follows any more. */
+    void retainAreas(Predicate<NeighborhoodId> wanted) {
+        resolvedAreas.keySet().stream().filter(wanted.negate()).toList().forEach(id -> changed(id, null));
     }
 
     /** About how much memory the geofences and content filters of all clients take. */
@@ -228,9 +281,18 @@ public final class SubscriptionTable {
         }
     }
 
+    /** Visits all subscriptions. */
+    public void forEach(Consumer<Subscription> each) {
+        byClient.values().forEach(ofClient -> ofClient.values().forEach(each));
+    }
+
     /** Visits every subscription to the neighborhood, shared ones included. */
     public void forEachOf(NeighborhoodId neighborhood, Consumer<Subscription> each) {
         shared.getOrDefault(neighborhood, Set.of()).forEach(each);
+        ofResolvedArea.getOrDefault(neighborhood, Set.of()).stream()
+                .filter(subscription -> subscription.neighborhood().isRegion()
+                        && neighborhood.equals(subscription.constraint().moving()))
+                .forEach(each);
         OfHandle ofHandle = byHandle.get(neighborhood.handle());
         if (ofHandle != null) {
             ofHandle.all.stream()
@@ -261,9 +323,7 @@ public final class SubscriptionTable {
         account(subscription, -1);
         remove(shared, subscription.neighborhood(), subscription);
         remove(around, subscription.client(), subscription);
-        if (subscription.constraint().geofence() instanceof Geofence.OfEntity of) {
-            remove(ofEntity, of.entity(), subscription);
-        }
+        subscription.constraint().resolvedAreas().keySet().forEach(id -> remove(ofResolvedArea, id, subscription));
         byHandle.computeIfPresent(
                 handles.applyAsLong(subscription), (handle, same) -> same.remove(subscription) ? null : same);
     }
@@ -289,7 +349,10 @@ public final class SubscriptionTable {
         }
 
         void index(Subscription subscription, @Nullable Area area) {
-            if (area != null || subscription.constraint().geofence() == null) {
+            if (subscription.constraint().detection() != null) {
+                return;
+            }
+            if (area != null || !subscription.constraint().isFenced()) {
                 byFilter.computeIfAbsent(subscription.topicFilter(), OfTopicFilter::new)
                         .add(subscription, area);
             }

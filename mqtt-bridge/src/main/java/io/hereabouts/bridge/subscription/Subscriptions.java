@@ -3,7 +3,6 @@ package io.hereabouts.bridge.subscription;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Interests.Position;
 import io.hereabouts.bridge.subscription.PendingSubscription.State;
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -104,26 +104,45 @@ public final class Subscriptions {
             ready(pendingSubscription, "");
         } else if (full.isPresent()) {
             refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, full.get());
-        } else if (wanted.constraint().geofence() instanceof Geofence.OfEntity fence) {
-            await(pendingSubscription, wanted.areaInterest(edge).orElseThrow(), fence.canonicalText(), now, () -> {
-                if (table.areaOf(wanted) == null) {
-                    refuse(
-                            pendingSubscription,
-                            ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
-                            "geofence: entity '" + fence.entity() + "' is unknown or not an area");
-                } else if (table.constraintBytes() > MAX_BYTES) {
-                    refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, EDGE_FULL);
-                } else {
-                    route(pendingSubscription, now);
-                }
-            });
         } else {
-            route(pendingSubscription, now);
+            awaitAreas(
+                    pendingSubscription,
+                    wanted.constraint().resolvedAreas().entrySet().iterator(),
+                    now);
             if (timeoutMillis == 0 && !wanted.isConstrained()) {
                 grantInactive(pendingSubscription, "Kafka does not answer");
             }
         }
         return pendingSubscription;
+    }
+
+    /** Asks for the {@linkplain Constraint#resolvedAreas areas} one after the other, and then for publications. */
+    private void awaitAreas(
+            PendingSubscription pendingSubscription, Iterator<Map.Entry<NeighborhoodId, String>> areas, long now) {
+        if (!areas.hasNext()) {
+            route(pendingSubscription, now);
+            return;
+        }
+        Map.Entry<NeighborhoodId, String> area = areas.next();
+        await(pendingSubscription, areaInterest(area.getKey()), area.getValue(), now, () -> {
+            if (table.resolvedArea(area.getKey()) == null) {
+                refuse(
+                        pendingSubscription,
+                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                        Geofence.OfEntity.ofCanonical(area.getValue())
+                                .map(of -> "geofence: entity '" + of.entity() + "' is unknown or not an area")
+                                .orElse("the resolver has sent no area for the moving stage"));
+            } else if (table.constraintBytes() > MAX_BYTES) {
+                refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, EDGE_FULL);
+            } else {
+                awaitAreas(pendingSubscription, areas, now);
+            }
+        });
+    }
+
+    /** The interest by which this edge learns an area; nothing is routed for it. */
+    private Interest areaInterest(NeighborhoodId id) {
+        return new Interest(id, HiddenTopics.ACCESS, edge);
     }
 
     private Optional<String> exceededLimit(Subscription wanted) {
@@ -159,7 +178,7 @@ public final class Subscriptions {
         await(
                 pendingSubscription,
                 wanted.interest(edge),
-                wanted.constraint().descriptor(),
+                wanted.constraint().routedDescriptor(),
                 now,
                 () -> activated(pendingSubscription));
     }
@@ -231,10 +250,11 @@ public final class Subscriptions {
         if (subscription.isRouted()) {
             rememberGroup(subscription);
             interests.acquire(
-                    subscription.interest(edge), subscription.constraint().descriptor(), now, null);
-            if (subscription.constraint().geofence() instanceof Geofence.OfEntity fence) {
-                interests.acquire(subscription.areaInterest(edge).orElseThrow(), fence.canonicalText(), now, null);
-            }
+                    subscription.interest(edge), subscription.constraint().routedDescriptor(), now, null);
+            subscription
+                    .constraint()
+                    .resolvedAreas()
+                    .forEach((id, descriptor) -> interests.acquire(areaInterest(id), descriptor, now, null));
         }
     }
 
@@ -243,7 +263,7 @@ public final class Subscriptions {
         if (subscription.isRouted()) {
             rememberGroup(subscription);
             interests.release(subscription.interest(edge), null);
-            subscription.areaInterest(edge).ifPresent(area -> interests.release(area, null));
+            subscription.constraint().resolvedAreas().keySet().forEach(id -> interests.release(areaInterest(id), null));
         }
     }
 
@@ -253,18 +273,15 @@ public final class Subscriptions {
                 .allMatch(subscription -> interests.isSettled(subscription.interest(edge)));
     }
 
-    /** Whether the resolver has answered for the subscription's {@code ENTITY} geofence, if it has one. */
+    /** Whether the resolver has answered for the subscription's {@code ENTITY} geofence and moving stage, if any. */
     public boolean isAreaKnown(Subscription subscription) {
-        return table.areaOf(subscription) != null
-                || subscription.areaInterest(edge).map(interests::isSettled).orElse(true);
+        return subscription.constraint().resolvedAreas().keySet().stream()
+                .allMatch(id -> table.resolvedArea(id) != null || interests.isSettled(areaInterest(id)));
     }
 
-    /** The entity whose area is asked for as this neighborhood, if that is what it stands for. */
-    Optional<EntityId> entityOf(NeighborhoodId neighborhood) {
-        return interests
-                .descriptor(new Interest(neighborhood, HiddenTopics.ACCESS, edge))
-                .flatMap(Geofence.OfEntity::ofCanonical)
-                .map(Geofence.OfEntity::entity);
+    /** Whether an area of this neighborhood would be of use. */
+    boolean wantsArea(NeighborhoodId id) {
+        return interests.contains(areaInterest(id));
     }
 
     boolean isCatchingUp(String client) {

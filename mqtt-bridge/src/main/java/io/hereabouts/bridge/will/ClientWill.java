@@ -1,10 +1,9 @@
 package io.hereabouts.bridge.will;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.geofence.Location;
-import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.Will;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.StoredClaim;
@@ -46,13 +45,13 @@ public record ClientWill(String key, Publication publication, long delaySeconds,
     }
 
     /** The same at the client's last location, unless that is null or it has one of its own. */
-    public ClientWill at(@Nullable Location last) {
+    public ClientWill at(@Nullable ReportedLocation last) {
         return last == null || publication.getLocation() != null
                 ? this
                 : new ClientWill(
                         key,
                         Publication.newBuilder(publication)
-                                .setLocation(new LonLat(last.lon(), last.lat()))
+                                .setLocation(last.toRecord(/* shown= */ false))
                                 .build(),
                         delaySeconds,
                         bytes);

@@ -13,6 +13,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.Keys;
@@ -102,7 +103,7 @@ class FanOutTest {
             assertThat(share("entity-" + i, awake, group("g", A))).isEqualTo(copies);
             int number = copy.client().charAt(1) - '0';
             assertThat(copy.qos()).isEqualTo(number == 4 ? 0 : 1);
-            assertThat(copy.names(false)).containsExactly("n" + number);
+            assertThat(copy.names(NameKind.NEIGHBORHOOD_ID)).containsExactly("n" + number);
             assertThat(copy.subscriptionIdentifiers()).containsExactly(number);
             counts.merge(copy.client(), 1, Integer::sum);
         }
@@ -120,7 +121,7 @@ class FanOutTest {
         table.put(subscription("c", "a/+", "own", A, 0, false, 9));
         List<Recipient> copies = share("e", client -> true, group("g", A), A.handle(), group("h", A));
         assertThat(copies)
-                .extracting(copy -> copy.names(false))
+                .extracting(copy -> copy.names(NameKind.NEIGHBORHOOD_ID))
                 .containsExactlyInAnyOrder(List.of("own"), List.of("shared"), List.of("other"));
         assertThat(copies).extracting(Recipient::client).containsOnly("c");
         assertThat(share("e", client -> true, A.handle()))
@@ -175,7 +176,7 @@ class FanOutTest {
         assertThat(copies).hasSize(1);
         Recipient copy = copies.get(0);
         assertThat(copy.qos()).isEqualTo(1);
-        assertThat(copy.names(false)).containsExactly("one", "two");
+        assertThat(copy.names(NameKind.NEIGHBORHOOD_ID)).containsExactly("one", "two");
         assertThat(copy.subscriptionIdentifiers()).containsExactly(7, 8, 9);
         assertThat(copy.group()).isNull();
     }
@@ -192,7 +193,8 @@ class FanOutTest {
         table.put(subscription("c", "a", "mine", A, 1, true, 1));
         table.put(subscription("c", "a", "other", B, 1, false, 2));
         assertThat(expand("a", 1, "c", A)).isEmpty();
-        assertThat(expand("a", 1, "c", A, B).get(0).names(false)).containsExactly("other");
+        assertThat(expand("a", 1, "c", A, B).get(0).names(NameKind.NEIGHBORHOOD_ID))
+                .containsExactly("other");
         assertThat(expand("a", 1, "d", A)).hasSize(1);
         assertThat(expand("a", 1, "", A)).hasSize(1);
     }

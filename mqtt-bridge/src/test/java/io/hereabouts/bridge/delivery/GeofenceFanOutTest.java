@@ -18,6 +18,7 @@ import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Arrays;
@@ -58,13 +59,14 @@ class GeofenceFanOutTest {
         Constraint constraint = fence == null && expression == null
                 ? Constraint.NONE
                 : Constraint.of(
-                        new Constraint.Name(name, true),
+                        new Constraint.Name(name, NameKind.GEOFENCE_ID),
                         fence == null
                                 ? NeighborhoodId.EVERYWHERE
                                 : (fence instanceof Area area ? Region.of(area) : Region.EARTH).id(),
                         "",
                         fence,
-                        expression == null ? null : ContentFilter.compile(expression));
+                        expression == null ? null : ContentFilter.compile(expression),
+                        null);
         return new Subscription(
                 client,
                 TopicFilter.parse(filter),

@@ -8,6 +8,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
@@ -35,7 +36,9 @@ class StoredOutboxTest {
                         new Recipient(
                                 "c",
                                 2,
-                                List.of(new Constraint.Name("x", false), new Constraint.Name("y", true)),
+                                List.of(
+                                        new Constraint.Name("x", NameKind.NEIGHBORHOOD_ID),
+                                        new Constraint.Name("y", NameKind.GEOFENCE_ID)),
                                 List.of(7),
                                 RetainFlag.AS_PUBLISHED,
                                 group),

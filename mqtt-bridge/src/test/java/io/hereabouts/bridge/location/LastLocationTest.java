@@ -3,6 +3,7 @@ package io.hereabouts.bridge.location;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,7 +18,7 @@ class LastLocationTest {
     private static final Location B = new Location(2, 2);
 
     private static LastLocation dated(@Nullable LastLocation last, Location location, long time) {
-        return LastLocation.after(last, location, OptionalLong.of(time), NOW);
+        return LastLocation.after(last, new ReportedLocation(location, 0, OptionalLong.of(time)), NOW);
     }
 
     @Test
@@ -31,7 +32,7 @@ class LastLocationTest {
     @Test
     void shouldMoveByALocationDatedInTheSecondOfTheLastReceipt() {
         long second = NOW - NOW % 1_000;
-        LastLocation last = LastLocation.after(null, A, OptionalLong.empty(), second + 700);
+        LastLocation last = LastLocation.after(null, new ReportedLocation(A), second + 700);
 
         assertThat(dated(last, B, second).location()).isEqualTo(B);
         assertThat(dated(last, B, second - 1_000)).isEqualTo(last);
@@ -39,9 +40,9 @@ class LastLocationTest {
 
     @Test
     void shouldMoveWhenTheClockOfTheNextEdgeIsBehind() {
-        LastLocation last = LastLocation.after(null, A, OptionalLong.empty(), NOW);
+        LastLocation last = LastLocation.after(null, new ReportedLocation(A), NOW);
 
-        assertThat(LastLocation.after(last, B, OptionalLong.empty(), NOW - 50).location())
+        assertThat(LastLocation.after(last, new ReportedLocation(B), NOW - 50).location())
                 .isEqualTo(B);
     }
 

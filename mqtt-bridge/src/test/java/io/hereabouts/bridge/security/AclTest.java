@@ -2,6 +2,7 @@ package io.hereabouts.bridge.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.config.InvalidFileException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ class AclTest {
                     .parse(file)
                     .acl(new Identity(client, user), Set.of(roles))
                     .digest(user);
-        } catch (SecurityFile.BadSecurityFileException e) {
+        } catch (InvalidFileException e) {
             throw new IllegalStateException(e);
         }
     }

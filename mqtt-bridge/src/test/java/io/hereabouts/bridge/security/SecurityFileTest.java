@@ -3,7 +3,7 @@ package io.hereabouts.bridge.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.bridge.security.SecurityFile.BadSecurityFileException;
+import io.hereabouts.bridge.config.InvalidFileException;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SecurityFileTest {
 
@@ -49,7 +51,7 @@ class SecurityFileTest {
                   - {topics: 'own/${username}'}
             """;
 
-    private static Policy parse(String text) throws BadSecurityFileException {
+    private static Policy parse(String text) throws InvalidFileException {
         return new SecurityFile(DESCRIPTORS, new TokenFile(Path.of("/nowhere"), Clock.systemUTC())).parse(text);
     }
 
@@ -191,7 +193,7 @@ class SecurityFileTest {
                 uesrs: {}
                 """;
         assertThatThrownBy(() -> parse(bad))
-                .isInstanceOf(BadSecurityFileException.class)
+                .isInstanceOf(InvalidFileException.class)
                 .hasMessageContainingAll(
                         "users.alice.password: is no bcrypt or Argon2id hash",
                         "users.alice.roles: has 'pilot', which is no role of this file",
@@ -218,10 +220,40 @@ class SecurityFileTest {
 
     @Test
     void shouldRefuseWhatIsNoSuchFile() {
-        assertThatThrownBy(() -> parse("roles: {a: {}\n")).isInstanceOf(BadSecurityFileException.class);
+        assertThatThrownBy(() -> parse("roles: {a: {}\n")).isInstanceOf(InvalidFileException.class);
         assertThatThrownBy(() -> parse("")).hasMessageContaining("expected a mapping");
         assertThatThrownBy(() -> parse("roles: {}\nroles: {}\n")).hasMessageContaining("uplicate");
         assertThatThrownBy(() -> parse("users: [alice]")).hasMessageContaining("users: expected a mapping");
         assertThatThrownBy(() -> parse("roles: {a: x}")).hasMessageContaining("roles.a: expected a mapping");
+    }
+
+    private static final String MOVING = """
+    {"stages": [{"references": ["zone/17"], "moving": true}]}""";
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "geofences: false | false",
+                "geofences: true | true",
+                "within: {neighborhoods: [near]} | true",
+                "within: {categories: [bus]}, geofences: true | false"
+            })
+    void shouldGrantAMovingStageAsAGeofenceOrByName(String grant, boolean granted) throws Exception {
+        Acl acl = parse("{neighborhoods: {near: %s}, roles: {r: {subscribe: [{topics: t, %s}]}}}"
+                        .formatted(MOVING, grant))
+                .acl(new Identity("c", Optional.empty()), Set.of("r"));
+
+        assertThat(acl.maySubscribe(TopicFilter.parse("t"), Optional.of(descriptor(MOVING)), false))
+                .isEqualTo(granted);
+    }
+
+    @Test
+    void shouldRefuseAMovingStageInAGrantToPublish() {
+        String file =
+                "{neighborhoods: {near: %s}, roles: {r: {publish: [{topics: t, about: {neighborhoods: [near]}}]}}}"
+                        .formatted(MOVING);
+
+        assertThatThrownBy(() -> parse(file)).hasMessageContaining("moving stage");
     }
 }

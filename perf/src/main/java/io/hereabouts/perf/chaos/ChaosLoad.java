@@ -40,7 +40,7 @@ final class ChaosLoad implements AutoCloseable {
 
     private static final int QOS = 3;
     private static final int PUBLISHERS = QOS * ChaosStack.EDGES;
-    private static final int CLIENTS = CLIENTS_PER_EDGE * ChaosStack.EDGES - PUBLISHERS;
+    private static final int CLIENTS = CLIENTS_PER_EDGE * ChaosStack.EDGES - PUBLISHERS - Fleet.CLIENTS;
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
 
     /** Subscribers are 1 km apart along the equator, each with a geofence around it. */

@@ -23,6 +23,7 @@ import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -107,6 +108,10 @@ final class ChaosStack implements AutoCloseable {
             settings.put("world.postgis.password", "");
         }
         fill(settings, city);
+        settings.put(
+                "devices.file",
+                Files.writeString(directory.resolve("devices.yaml"), Fleet.devices(city))
+                        .toString());
         progress.line("starting a resolver, " + ROUTERS + " routers and " + EDGES + " edges");
         part(Step.Kind.RESOLVER, 0, Kind.RESOLVER, settings);
         for (int r = 0; r < ROUTERS; r++) {

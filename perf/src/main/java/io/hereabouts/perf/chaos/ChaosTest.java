@@ -87,12 +87,14 @@ final class ChaosTest {
         try (ChaosStack stack = ChaosStack.start(city, withPostgis, progress);
                 Roaming roaming = new Roaming(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);
+                Fleet fleet = new Fleet(city, seed);
                 PublishLoop publishLoop = new PublishLoop(load, rate)) {
-            new ChaosTest(stack, roaming, load, publishLoop, result, progress).run(schedule);
+            fleet.start(city, roaming);
+            new ChaosTest(stack, roaming, load, publishLoop, result, progress).run(schedule, fleet);
         }
     }
 
-    private void run(List<Step> schedule) throws MeasurementException, InterruptedException {
+    private void run(List<Step> schedule, Fleet fleet) throws MeasurementException, InterruptedException {
         long begin = System.nanoTime();
         for (Step step : schedule) {
             run(step, begin);
@@ -101,6 +103,9 @@ final class ChaosTest {
                 break;
             }
         }
+        fleet.park();
+        await(schedule.get(schedule.size() - 1), "all events delivered", () -> givenUp || fleet.isComplete());
+        fleet.report(result);
         report((System.nanoTime() - begin) / 1e9);
     }
 

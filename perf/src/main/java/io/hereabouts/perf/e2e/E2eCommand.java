@@ -12,6 +12,8 @@ import picocli.CommandLine.Command;
             PublishBenchmark.class,
             SubscribeBenchmark.class,
             GeofencesBenchmark.class,
+            EventsBenchmark.class,
+            DevicesBenchmark.class,
             BacklogBenchmark.class,
             FloodBenchmark.class,
             BerlinBenchmark.class,

@@ -5,6 +5,7 @@ import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
@@ -37,7 +38,8 @@ final class GeofencesBenchmark extends Benchmark {
         RunId run = RunId.random();
         try (StackFixture fixture = StackFixture.open(stack, progress);
                 TinyWorld world = TinyWorld.add(fixture, run.prefix(), ENTITIES);
-                Load fenced = Load.open(fixture.edge(), byGeofences(run, world));
+                Load fenced = Load.open(
+                        fixture.edge(), byGeofences(run, world), entity -> List.of(TinyWorld.location(entity)));
                 Load named = Load.open(
                         fixture.edge(),
                         Load.Plan.ofAll(run, "neighborhoods", world, true, subscribers, 1, load.payload, seed))) {
@@ -54,7 +56,9 @@ final class GeofencesBenchmark extends Benchmark {
         String prefix = run.prefix() + "/geofences";
         List<Load.Subscriber> all = IntStream.range(0, subscribers)
                 .mapToObj(number -> new Load.Subscriber(
-                        List.of(new Load.Subscription(prefix + "/#", null, "CIRCLE (0 0, " + (1_000 + number) + ")")),
+                        List.of(new Load.Subscription(
+                                List.of(UserPropertyNames.DEFAULT.geofence(), "CIRCLE (0 0, " + (1_000 + number) + ")"),
+                                prefix + "/#")),
                         entity -> true,
                         false))
                 .toList();

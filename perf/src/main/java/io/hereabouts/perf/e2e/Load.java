@@ -1,5 +1,6 @@
 package io.hereabouts.perf.e2e;
 
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.replay.mqtt.MqttAddress;
@@ -7,8 +8,10 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -20,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -103,21 +107,17 @@ final class Load implements AutoCloseable {
      */
     record Subscriber(List<Subscription> subscriptions, IntPredicate wants, boolean filtersLocally) {}
 
-    /**
-     * A topic filter and its neighborhood.
-     *
-     * @param descriptor null for a plain subscription
-     * @param geofence in place of a descriptor; if there is any, messages have the location of a {@link TinyWorld}
-     */
-    record Subscription(String topicFilter, @Nullable String descriptor, @Nullable String geofence) {
+    /** A topic filter, and names and values of its user properties. */
+    record Subscription(List<String> properties, String topicFilter) {
 
+        /** @param descriptor null for a plain subscription */
         Subscription(String topicFilter, @Nullable String descriptor) {
-            this(topicFilter, descriptor, null);
+            this(descriptor == null ? List.of() : List.of(NAMES.neighborhood(), descriptor), topicFilter);
         }
     }
 
     @SuppressWarnings("ArrayRecordComponent") // encoded once, and never compared
-    private record Template(LoadClient publisher, byte[] topic, byte[] properties, int copies) {}
+    private record Template(LoadClient publisher, byte[] topic, Deque<byte[]> properties, int copies) {}
 
     private final Plan plan;
     private final LoadClients clients;
@@ -137,10 +137,16 @@ final class Load implements AutoCloseable {
 
     /** Connects and subscribes. */
     static Load open(MqttAddress broker, Plan plan) throws MeasurementException, InterruptedException {
+        return open(broker, plan, entity -> List.of());
+    }
+
+    /** @param places by the number of an entity, the locations that its messages have in turn */
+    static Load open(MqttAddress broker, Plan plan, IntFunction<List<Location>> places)
+            throws MeasurementException, InterruptedException {
         try {
             Load load = new Load(plan, LoadClients.of(broker));
             try {
-                load.connectPublishers();
+                load.connectPublishers(places);
                 load.connectSubscribers();
                 return load;
             } catch (IOException | RuntimeException | InterruptedException e) {
@@ -152,28 +158,28 @@ final class Load implements AutoCloseable {
         }
     }
 
-    private void connectPublishers() throws IOException, InterruptedException {
+    private void connectPublishers(IntFunction<List<Location>> places) throws IOException, InterruptedException {
         List<LoadClient> publishers = new ArrayList<>();
         for (int p = 0; p < plan.publishers(); p++) {
             publishers.add(clients.connect(clientId("publisher-" + p), 0, new Listener(-1)));
         }
-        boolean located = plan.subscribers().stream()
-                .flatMap(each -> each.subscriptions().stream())
-                .anyMatch(each -> each.geofence() != null);
+
         for (String entity : plan.entities()) {
             int number = templates.size();
+            Deque<byte[]> properties = new ArrayDeque<>(2);
+            places.apply(number)
+                    .forEach(at -> properties.add(
+                            PacketWriter.userProperties(NAMES.entity(), entity, NAMES.location(), at.toString())));
+            if (properties.isEmpty()) {
+                properties.add(
+                        plan.spatial()
+                                ? PacketWriter.userProperties(NAMES.entity(), entity)
+                                : PacketWriter.userProperties());
+            }
             templates.add(new Template(
                     publishers.get(number % publishers.size()),
                     PacketWriter.string(plan.topicPrefix() + "/" + number),
-                    located
-                            ? PacketWriter.userProperties(
-                                    NAMES.entity(),
-                                    entity,
-                                    NAMES.location(),
-                                    TinyWorld.location(number).toString())
-                            : plan.spatial()
-                                    ? PacketWriter.userProperties(NAMES.entity(), entity)
-                                    : PacketWriter.userProperties(),
+                    properties,
                     plan.copies(number)));
         }
     }
@@ -205,22 +211,11 @@ final class Load implements AutoCloseable {
                 clients.connect(clientId(String.valueOf(number)), SESSION_EXPIRY_SECONDS, new Listener(number));
         int neighborhoods = 0;
         for (Subscription each : plan.subscribers().get(number).subscriptions()) {
-            String descriptor = each.descriptor();
-            if (each.geofence() != null) {
-                client.subscribe(
-                        each.topicFilter(),
-                        plan.qos(),
-                        NAMES.geofence(),
-                        each.geofence(),
-                        NAMES.geofenceId(),
-                        "n" + neighborhoods++);
-            } else if (descriptor == null) {
-                client.subscribe(each.topicFilter(), plan.qos());
-            } else {
-                String id = "n" + neighborhoods++;
-                client.subscribe(
-                        each.topicFilter(), plan.qos(), NAMES.neighborhood(), descriptor, NAMES.neighborhoodId(), id);
+            List<String> properties = new ArrayList<>(each.properties());
+            if (!properties.isEmpty()) {
+                Collections.addAll(properties, NAMES.neighborhoodId(), "n" + neighborhoods++);
             }
+            client.subscribe(each.topicFilter(), plan.qos(), properties.toArray(String[]::new));
         }
     }
 
@@ -320,7 +315,9 @@ final class Load implements AutoCloseable {
     private void publish(Round round, Template template, int sequence, long due) throws IOException {
         byte[] payload = new PayloadHeader(plan.run(), round.number(), sequence, due).payload(plan.payload());
         round.published(template.copies());
-        template.publisher().publish(writer, plan.qos(), template.topic(), template.properties(), payload);
+        byte[] properties = template.properties().remove();
+        template.properties().add(properties);
+        template.publisher().publish(writer, plan.qos(), template.topic(), properties, payload);
     }
 
     /** Notifies the current round of what one client gets. */

@@ -1,8 +1,11 @@
 package io.hereabouts.replay.kafka;
 
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.replay.PublicationSink;
+import io.hereabouts.replay.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.EntityPoints;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.GenerationsTopic;
 import io.hereabouts.schemas.kafka.KafkaConnection;
@@ -11,6 +14,7 @@ import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -41,6 +45,7 @@ public final class KafkaPublicationSink implements PublicationSink {
 
     private final Producer<byte[], byte[]> producer;
     private final GenerationsTopic generations;
+    private final EntityPoints points;
     private final int inFlight;
     private final Semaphore permits;
     private final AtomicLong acknowledged = new AtomicLong();
@@ -49,7 +54,12 @@ public final class KafkaPublicationSink implements PublicationSink {
     private TopicCatalogue topics;
 
     private KafkaPublicationSink(
-            Producer<byte[], byte[]> producer, GenerationsTopic generations, TopicCatalogue topics, int inFlight) {
+            Producer<byte[], byte[]> producer,
+            GenerationsTopic generations,
+            TopicCatalogue topics,
+            EntityPoints points,
+            int inFlight) {
+        this.points = points;
         this.producer = producer;
         this.generations = generations;
         this.topics = topics;
@@ -66,11 +76,22 @@ public final class KafkaPublicationSink implements PublicationSink {
     public static KafkaPublicationSink open(
             KafkaConnection kafka, TopicCatalogue topics, int inFlight, Duration deliveryTimeout)
             throws SinkFailedException, InterruptedException {
+        return open(kafka, topics, List.of(), inFlight, deliveryTimeout);
+    }
+
+    private static KafkaPublicationSink open(
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            List<Category> located,
+            int inFlight,
+            Duration deliveryTimeout)
+            throws SinkFailedException, InterruptedException {
         if (inFlight < 1 || deliveryTimeout.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException(
                     "expected at least 1 in flight and 1 s, found " + inFlight + " and " + deliveryTimeout);
         }
         TopicCatalogue now = currentCatalogue(kafka, topics);
+        EntityPoints points = EntityPoints.read(kafka, topics, located);
         Map<String, Object> settings = kafka.producer("hereabouts-replay");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, BUFFER_BYTES);
@@ -80,7 +101,7 @@ public final class KafkaPublicationSink implements PublicationSink {
         try {
             GenerationsTopic generations = GenerationsTopic.follow(
                     kafka, "hereabouts-replay-generations", topics, deliveryTimeout, change -> {});
-            return new KafkaPublicationSink(new KafkaProducer<>(settings), generations, now, inFlight);
+            return new KafkaPublicationSink(new KafkaProducer<>(settings), generations, now, points, inFlight);
         } catch (TimeoutException e) {
             throw new SinkFailedException(String.valueOf(e.getMessage()), e);
         }
@@ -89,7 +110,13 @@ public final class KafkaPublicationSink implements PublicationSink {
     /** With {@link #DEFAULT_IN_FLIGHT} and 30 s. */
     public static KafkaPublicationSink open(KafkaConnection kafka, TopicCatalogue topics)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
+        return open(kafka, topics, List.of());
+    }
+
+    /** The same, and locates publications as an edge does that has these categories in {@code edge.locate-entities}. */
+    public static KafkaPublicationSink open(KafkaConnection kafka, TopicCatalogue topics, List<Category> located)
+            throws SinkFailedException, InterruptedException {
+        return open(kafka, topics, located, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
     }
 
     private static TopicCatalogue currentCatalogue(KafkaConnection kafka, TopicCatalogue topics)
@@ -123,7 +150,7 @@ public final class KafkaPublicationSink implements PublicationSink {
                             topics.publications(),
                             Partitions.partitionOf(key, topics.partitions()),
                             key,
-                            Framing.encode(publication)),
+                            Framing.encode(points.locate(entity.value(), publication))),
                     (metadata, e) -> completed(e));
             sent = true;
         } catch (InterruptException e) {

@@ -14,6 +14,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.replay.PublicationSink;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
@@ -35,9 +36,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes through an edge: MQTT 5 over TCP at QoS 1, with entity and location as user properties. So many
- * publications at most are on their way, and never more than the edge lets a client have. They are sent in order; after
- * a lost connection those without acknowledgement are sent again in their order, before any other: at least once.
+ * Publishes through an edge: MQTT 5 over TCP at QoS 1, with entity, location and event time as user properties.
+ * So many publications at most are on their way, and never more than the edge lets a client have. They are sent in
+ * order; after a lost connection those without acknowledgement are sent again in their order, before any other: at
+ * least once.
  *
  * <p>A publication that the edge refuses for itself is counted. Everything else ends the replay: a refusal for now
  * (0x97, which could not be repeated without overtaking), a DISCONNECT that would come again, and an edge that does not
@@ -186,7 +188,9 @@ public final class MqttPublicationSink implements PublicationSink {
     }
 
     private Mqtt5Publish publish(EntityId entity, Publication publication) {
-        var properties = Mqtt5UserProperties.builder().add(names.entity(), entity.value());
+        var properties = Mqtt5UserProperties.builder()
+                .add(names.entity(), entity.value())
+                .add(names.eventTime(), Timestamps.format(publication.getEventTime()));
         LonLat at = publication.getLocation();
         if (at != null) {
             properties = properties.add(names.location(), new Location(at.getLon(), at.getLat()).toString());

@@ -76,7 +76,11 @@ public final class GeoJsonExport implements Closeable {
             }
             json.writeEndObject();
             json.writeFieldName("geometry");
-            GeometryCodec.writeGeoJson(entity.geometry(), json);
+            if (entity.hasGeometry()) {
+                GeometryCodec.writeGeoJson(entity.geometry(), json);
+            } else {
+                json.writeNull();
+            }
             json.writeEndObject();
         }
         return text.toString();

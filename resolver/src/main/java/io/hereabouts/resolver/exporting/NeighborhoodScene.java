@@ -58,7 +58,7 @@ record NeighborhoodScene(MapBox box, List<SceneLayer> layers) {
 
         SortedMap<EntityId, PhysicalEntity> meant = new TreeMap<>();
         world.scan(entity -> {
-            if (stages.containsKey(entity.id()) || named.contains(entity.id())) {
+            if (entity.hasGeometry() && (stages.containsKey(entity.id()) || named.contains(entity.id()))) {
                 meant.put(entity.id(), entity);
             }
         });
@@ -68,7 +68,10 @@ record NeighborhoodScene(MapBox box, List<SceneLayer> layers) {
 
         SortedMap<EntityId, PhysicalEntity> nearby = new TreeMap<>();
         world.scan(entity -> {
-            if (nearby.size() <= MAX_SURROUNDINGS && !meant.containsKey(entity.id()) && box.sees(entity.geometry())) {
+            if (nearby.size() <= MAX_SURROUNDINGS
+                    && !meant.containsKey(entity.id())
+                    && entity.hasGeometry()
+                    && box.sees(entity.geometry())) {
                 nearby.put(entity.id(), entity);
             }
         });
@@ -81,7 +84,8 @@ record NeighborhoodScene(MapBox box, List<SceneLayer> layers) {
         Map<EntityId, Integer> stages = new HashMap<>();
         for (boolean selected : new boolean[] {false, true}) {
             for (int i = 0; i < resolution.stages().size(); i++) {
-                if (descriptor.select().contains(i) == selected) {
+                if (descriptor.select().contains(i) == selected
+                        && !descriptor.stages().get(i).moving()) {
                     for (EntityId id : resolution.stages().get(i)) {
                         stages.put(id, i);
                     }

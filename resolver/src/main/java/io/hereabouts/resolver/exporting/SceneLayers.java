@@ -83,7 +83,10 @@ record SceneLayers(NeighborhoodDescriptor descriptor, Resolution resolution, Map
                 .map(this::symbol)
                 .toList();
         String caption = "stage " + stage + ": "
-                + counted(resolution.stages().get(stage).size(), "entity", "entities") + " of " + categories(stage)
+                + (descriptor.stages().get(stage).moving()
+                        ? "moving, not shown"
+                        : counted(resolution.stages().get(stage).size(), "entity", "entities") + " of "
+                                + categories(stage))
                 + (selected ? "" : ", not selected");
         return new SceneLayer(selected ? Kind.SELECTED_STAGE : Kind.OTHER_STAGE, stage, caption, symbols);
     }

@@ -2,6 +2,7 @@ package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.resolver.filters.Decision.Resolve;
 import io.hereabouts.resolver.filters.Neighborhood.State;
@@ -113,6 +114,14 @@ final class FilterRegistry {
             }
         }
         held.forEach((interest, descriptor) -> {
+            Neighborhood n = neighborhoods.get(interest.neighborhood());
+            if (n != null
+                    && n.state == State.ACTIVE
+                    && n.id.hasMembers()
+                    && NeighborhoodDescriptor.isMoving(descriptor)) {
+                // its area is not in the slices
+                n.state = State.STALE;
+            }
             if (restored.isInSync(interest)) {
                 neighborhoods.known(interest.neighborhood()).descriptor = descriptor;
             } else {

@@ -13,9 +13,8 @@ import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
-import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
-import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.nio.ByteBuffer;
@@ -28,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.locationtech.jts.geom.Geometry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,13 +44,6 @@ public final class ResolutionExecutor implements AutoCloseable {
 
     /** 250,000 positions; an area goes to an edge in one record. */
     private static final int MAX_AREA_BYTES = 4_000_000;
-
-    /**
-     * Has generous limits: the edge enforces its own on what clients send, and a canonical text may be longer than
-     * that.
-     */
-    private static final DescriptorParser PARSER =
-            new DescriptorParser(new DescriptorLimits(16 * 1024 * 1024, 10_000, 1_000_000, 100_000, 400));
 
     private final WorldModel world;
     private final int partitions;
@@ -102,7 +95,7 @@ public final class ResolutionExecutor implements AutoCloseable {
             Optional<Geofence.OfEntity> geofence = Geofence.OfEntity.ofCanonical(descriptor);
             return geofence.isPresent()
                     ? new Footprint(Set.of(geofence.get().entity()), List.of())
-                    : Footprint.unknown(PARSER.parse(descriptor));
+                    : Footprint.unknown(DescriptorParser.CANONICAL.parse(descriptor));
         } catch (InvalidDescriptorException | IllegalArgumentException e) {
             // no change of the world makes it resolvable
             return new Footprint(Set.of(), List.of());
@@ -150,7 +143,7 @@ public final class ResolutionExecutor implements AutoCloseable {
 
     private SpatialFilter members(Resolve resolve)
             throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
-        NeighborhoodDescriptor parsed = PARSER.parse(resolve.descriptor());
+        NeighborhoodDescriptor parsed = DescriptorParser.CANONICAL.parse(resolve.descriptor());
         Resolution resolution = world.resolve(parsed, resolve.unknown());
         SpatialFilter filter =
                 SpatialFilter.of(resolution, partitions).warningOf(unknownCategories(parsed, resolution));
@@ -158,26 +151,40 @@ public final class ResolutionExecutor implements AutoCloseable {
             throw new TooLargeException("$: the neighborhood's " + filter.total() + " entities need "
                     + filter.largestSliceBytes() + " bytes in one partition, the limit is " + MAX_SLICE_BYTES);
         }
-        return filter;
+        if (parsed.movingStage().isEmpty()) {
+            return filter;
+        }
+        List<Geometry> references = resolution.movingReferences();
+        return filter.with(limited(
+                AreaCodec.write(parsed, references),
+                "$.stages[" + (parsed.stages().size() - 1) + "]: the geometry of its " + references.size()
+                        + " references"));
+    }
+
+    private static ByteBuffer limited(ByteBuffer area, String what) throws TooLargeException {
+        if (area.remaining() > MAX_AREA_BYTES) {
+            throw new TooLargeException(what + " has " + area.remaining() + " bytes, the limit is " + MAX_AREA_BYTES);
+        }
+        return area;
     }
 
     private SpatialFilter area(EntityId id) throws WorldUnavailableException, TooLargeException {
         // first: if the entity is of a later version, that change resolves it again
         long version = world.version();
         Optional<PhysicalEntity> entity = world.entity(id);
-        byte[] wkb;
+        ByteBuffer area;
         try {
-            wkb = entity.map(found -> GeofenceCodec.writeWkb(new Polygons(found.geometry())))
+            area = entity.map(found -> AreaCodec.write(new Polygons(found.geometry())))
                     .orElse(null);
         } catch (IllegalArgumentException e) {
             // no area; the edge says so
-            wkb = null;
+            area = null;
         }
-        if (wkb != null && wkb.length > MAX_AREA_BYTES) {
-            throw new TooLargeException("geofence: the geometry of " + id + " has " + wkb.length
-                    + " bytes, the limit is " + MAX_AREA_BYTES);
-        }
-        return SpatialFilter.ofArea(version, id, entity.isPresent(), wkb == null ? null : ByteBuffer.wrap(wkb));
+        return SpatialFilter.ofArea(
+                version,
+                id,
+                entity.isPresent(),
+                area == null ? null : limited(area, "geofence: the geometry of " + id));
     }
 
     /** A neighborhood is not refused for want of a warning. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param unknown references that the world does not have and that were left out
  * @param footprint what of the world it depends on
  * @param warning for subscribers, about categories that no entity has; empty if there are none
- * @param area of an {@code ENTITY} geofence as WKB; null for a neighborhood, and if the entity is gone or no area
+ * @param area of an {@code ENTITY} geofence or a moving stage, as {@code AreaCodec} writes it; null if there is none
  */
 record SpatialFilter(
         long worldVersion,
@@ -88,6 +88,11 @@ record SpatialFilter(
                 new Footprint(Set.of(entity), List.of()),
                 "",
                 area);
+    }
+
+    /** This filter with the area of its moving stage. */
+    SpatialFilter with(ByteBuffer stageArea) {
+        return new SpatialFilter(worldVersion, total, slices, digest, unknown, footprint, warning, stageArea);
     }
 
     /** This filter with a warning, which the first entity of such a category ends, wherever it lies. */

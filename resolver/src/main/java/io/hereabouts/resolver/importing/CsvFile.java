@@ -166,6 +166,11 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
                                 + parser.getHeaderNames().size());
             }
             Map<String, String> columns = row.toMap();
+            if (csv.rules.moving()
+                    && csv.layout.place().columns().stream().map(row::get).allMatch(String::isBlank)) {
+                columns.keySet().removeAll(csv.layout.place().columns());
+                return RawFeature.without(RawFeature.Kind.NO_GEOMETRY, position, null, columns, "no geometry");
+            }
             try {
                 Geometry geometry = geometry(row);
                 columns.keySet().removeAll(csv.layout.place().columns());

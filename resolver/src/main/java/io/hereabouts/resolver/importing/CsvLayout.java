@@ -30,6 +30,14 @@ public record CsvLayout(Place place, char separator, boolean decimalComma, Chars
         }
     }
 
+    /** No column: the rows are moving entities. */
+    public record Nowhere() implements Place {
+        @Override
+        public List<String> columns() {
+            return List.of();
+        }
+    }
+
     /** Any geometry as well-known text, lon before lat. */
     public record Wkt(String column) implements Place {
         @Override

@@ -54,7 +54,8 @@ public final class FeatureReader implements Closeable {
         if (problem != null && problem.kind() == RawFeature.Kind.LEFT_OUT) {
             return new Feature.Skipped(raw.position(), id, problem.reason());
         }
-        Geometry geometry = raw.geometry();
+        boolean moving = rules.moving() && problem != null && problem.kind() == RawFeature.Kind.NO_GEOMETRY;
+        Geometry geometry = moving ? PhysicalEntity.NO_GEOMETRY : raw.geometry();
         if (geometry == null) {
             String reason = problem == null ? "no geometry" : problem.reason();
             boolean incomplete = problem != null && problem.kind() == RawFeature.Kind.INCOMPLETE;
@@ -75,11 +76,13 @@ public final class FeatureReader implements Closeable {
         if (categories.isEmpty()) {
             return new Feature.Skipped(raw.position(), id, "no category");
         }
-        RawFeature.Problem repaired = raw.problem();
+        RawFeature.Problem repaired = raw.geometry() == null ? null : raw.problem();
         if (repaired != null && !rules.repair()) {
             return bad(raw, id, repaired.reason());
         }
-        ValidatedGeometry admitted = ValidatedGeometry.of(geometry, rules.repair());
+        ValidatedGeometry admitted = raw.geometry() == null
+                ? new ValidatedGeometry(geometry, null)
+                : ValidatedGeometry.of(geometry, rules.repair());
         PhysicalEntity entity = new PhysicalEntity(
                 EntityId.of(id),
                 admitted.geometry(),

@@ -18,8 +18,13 @@ final class GeoJsonFeature {
         if (!node.path("type").asText().equals("Feature")) {
             return RawFeature.bad(position, id, properties, "expected a Feature");
         }
-        if (!node.has("geometry")) {
-            return RawFeature.bad(position, id, properties, "no geometry");
+        if (!node.hasNonNull("geometry")) {
+            return RawFeature.without(
+                    RawFeature.Kind.NO_GEOMETRY,
+                    position,
+                    id,
+                    properties,
+                    node.has("geometry") ? "geometry is null" : "no geometry");
         }
         // PostGIS's ST_AsGeoJSON writes it into the geometry
         for (JsonNode crs : List.of(node.path("crs"), node.at("/geometry/crs"))) {

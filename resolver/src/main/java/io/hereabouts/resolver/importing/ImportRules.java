@@ -7,8 +7,15 @@ package io.hereabouts.resolver.importing;
  * @param categories where its categories come from
  * @param duplicateIds what a second feature with the same id means
  * @param repair whether invalid geometries are repaired, as far as possible, and not refused
+ * @param moving whether a feature without geometry is a moving entity, and not refused
  */
-public record ImportRules(IdRule ids, CategoryRule categories, DuplicateIds duplicateIds, boolean repair) {
+public record ImportRules(
+        IdRule ids, CategoryRule categories, DuplicateIds duplicateIds, boolean repair, boolean moving) {
+
+    /** Without moving entities. */
+    public ImportRules(IdRule ids, CategoryRule categories, DuplicateIds duplicateIds, boolean repair) {
+        this(ids, categories, duplicateIds, repair, false);
+    }
 
     /** Without repairs. */
     public ImportRules(IdRule ids, CategoryRule categories, DuplicateIds duplicateIds) {

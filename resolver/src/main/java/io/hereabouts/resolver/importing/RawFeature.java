@@ -37,6 +37,8 @@ public record RawFeature(
     public enum Kind {
         /** The feature's form is wrong. */
         BAD,
+        /** The feature has no geometry, which only a moving entity may lack. */
+        NO_GEOMETRY,
         /** The feature's form is wrong, and its geometry is what a repair makes of it. */
         REPAIRED,
         /** Something that the feature refers to is not in the file. */

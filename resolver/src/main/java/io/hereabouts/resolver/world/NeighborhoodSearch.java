@@ -43,6 +43,7 @@ public final class NeighborhoodSearch {
         List<List<EntityId>> found = new ArrayList<>();
         List<Footprint.Reach> reaches = new ArrayList<>();
         Set<EntityId> unknown = new HashSet<>();
+        List<Geometry> movingReferences = List.of();
         for (Stage stage : descriptor.stages()) {
             int index = found.size();
             WorldView.Sink hold = (id, geometry) -> held.add(index, id, geometry);
@@ -59,14 +60,22 @@ public final class NeighborhoodSearch {
             }
             stage.from().forEach(earlier -> references.addAll(found.get(earlier)));
             List<Geometry> geometries = inlineGeometries(stage);
-            references.forEach(id -> geometries.add(held.of(id)));
+            if (stage.moving()) {
+                references.stream().sorted().map(held::of).forEach(geometries::add);
+                movingReferences = geometries;
+                found.add(StageSearch.allBut(references, stage, world));
+                reaches.add(new Footprint.Reach(stage.categories(), true, List.of()));
+            } else {
+                references.forEach(id -> geometries.add(held.of(id)));
 
-            StageSearch search = new StageSearch(stage, geometries, references, deadline);
-            found.add(isReferredTo(index) ? search.find(world, hold) : search.findIds(world));
-            reaches.add(search.reach());
+                StageSearch search = new StageSearch(stage, geometries, references, deadline);
+                found.add(isReferredTo(index) ? search.find(world, hold) : search.findIds(world));
+                reaches.add(search.reach());
+            }
         }
         Footprint footprint = new Footprint(Footprint.named(descriptor), reaches);
-        Resolution resolution = Resolution.of(world.version(), found, descriptor.select(), unknown, footprint);
+        Resolution resolution =
+                Resolution.of(world.version(), found, descriptor.select(), unknown, footprint, movingReferences);
         if (resolution.selected().size() > limits.maxEntities()) {
             throw UnresolvableException.tooManyEntities(resolution.selected().size(), limits);
         }

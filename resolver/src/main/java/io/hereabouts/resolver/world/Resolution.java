@@ -3,6 +3,7 @@ package io.hereabouts.resolver.world;
 import io.hereabouts.model.entity.EntityId;
 import java.util.Collection;
 import java.util.List;
+import org.locationtech.jts.geom.Geometry;
 
 /**
  * What a neighborhood descriptor means in one version of the world. Immutable.
@@ -12,18 +13,22 @@ import java.util.List;
  * @param selected the neighborhood: the union of the stages that the descriptor selects, sorted and without duplicates
  * @param unknown references that the world does not have and that were left out, sorted
  * @param footprint what of the world it depended on
+ * @param movingReferences what a moving stage relates locations to, always in the same order; the entities of such a
+ *     stage are all of its categories, since any of them may come there
  */
 public record Resolution(
         long worldVersion,
         List<List<EntityId>> stages,
         List<EntityId> selected,
         List<EntityId> unknown,
-        Footprint footprint) {
+        Footprint footprint,
+        List<Geometry> movingReferences) {
 
     public Resolution {
         stages = stages.stream().map(List::copyOf).toList();
         selected = List.copyOf(selected);
         unknown = List.copyOf(unknown);
+        movingReferences = List.copyOf(movingReferences);
     }
 
     /** The resolution with these sorted stages and the union of those with the indexes {@code select}. */
@@ -32,7 +37,8 @@ public record Resolution(
             List<List<EntityId>> stages,
             List<Integer> select,
             Collection<EntityId> unknown,
-            Footprint footprint) {
+            Footprint footprint,
+            List<Geometry> movingReferences) {
         List<EntityId> selected = select.size() == 1
                 ? stages.get(select.get(0))
                 : select.stream()
@@ -41,6 +47,6 @@ public record Resolution(
                         .sorted()
                         .toList();
         return new Resolution(
-                worldVersion, stages, selected, unknown.stream().sorted().toList(), footprint);
+                worldVersion, stages, selected, unknown.stream().sorted().toList(), footprint, movingReferences);
     }
 }

@@ -35,7 +35,8 @@ public record WorldStatistics(
             entities++;
             vertices += entity.geometry().getNumPoints();
             entity.categories().forEach(category -> byCategory.merge(category.path(), 1L, Long::sum));
-            byGeometryType.merge(entity.geometry().getGeometryType(), 1L, Long::sum);
+            byGeometryType.merge(
+                    entity.hasGeometry() ? entity.geometry().getGeometryType() : "none (moving)", 1L, Long::sum);
             box.expandToInclude(entity.geometry().getEnvelopeInternal());
         }
 

@@ -340,7 +340,7 @@ class EdgeRemovalIT {
                 Framing.encode(new SessionClaim(owner, null, false, null)));
         put(
                 new SessionKey(client, owner, SessionKey.CURSOR),
-                Framing.encode(new SessionCursor(60L, null, "", false, List.of(), null, queue)));
+                Framing.encode(new SessionCursor(60L, null, "", false, List.of(), null, queue, null)));
     }
 
     private void storeWill(String client, String key, Publication publication) throws Exception {

@@ -20,6 +20,7 @@ import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.resolver.world.Footprint;
 import io.hereabouts.resolver.world.MissingEntities;
 import io.hereabouts.resolver.world.UnknownReferences;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,22 @@ class FilterRegistryRestoreTest {
         assertThat(next.reconcile(Map.of(interest(ID), "a"), 6, 0).resolutions())
                 .hasSize(1);
         assertThat(next.appliedVersion()).isEqualTo(6);
+    }
+
+    @Test
+    void shouldResolveAMovingStageAgainBeforeItAnswers() {
+        String moving = "{\"stages\":[{\"references\":[\"a\"],\"moving\":true,\"categories\":[\"here\"]}]}";
+        ByteBuffer area = ByteBuffer.allocate(1);
+        FilterRegistry next = successor();
+
+        assertThat(next.reconcile(Map.of(interest(ID), moving), 7, 0).resolutions())
+                .hasSize(1);
+        assertThat(next.checked(new MissingEntities(7, Set.of())).statuses()).isEmpty();
+        assertThat(next.join(request(ID, 1), moving).replies()).isEmpty();
+
+        Decision resolved = next.resolved(ID, filter(7, "here", 0).with(area), 0);
+        assertThat(resolved.replies()).extracting(Reply::area).containsExactly(area);
+        assertThat(resolved.statuses()).extracting(StatusUpdate::area).containsOnly(area);
     }
 
     @Test

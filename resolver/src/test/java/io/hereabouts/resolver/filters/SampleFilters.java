@@ -77,6 +77,7 @@ final class SampleFilters {
                 .sorted()
                 .toList();
         return SpatialFilter.of(
-                new Resolution(worldVersion, List.of(entities), entities, List.of(), footprint(category)), PARTITIONS);
+                new Resolution(worldVersion, List.of(entities), entities, List.of(), footprint(category), List.of()),
+                PARTITIONS);
     }
 }

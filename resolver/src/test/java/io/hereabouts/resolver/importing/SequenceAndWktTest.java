@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.resolver.importing.manifest.FileFormats;
+import io.hereabouts.resolver.importing.manifest.WorldManifest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,5 +176,29 @@ final class SequenceAndWktTest {
         WorldFile found = FileFormats.of(file, null, RULES);
         assertThat(found).isInstanceOf(GeoJsonSequence.class);
         return ReadFile.of(found);
+    }
+
+    @Test
+    void shouldTakeMovingEntitiesWithoutGeometryButNotWithABadOne() throws Exception {
+        Files.writeString(directory.resolve("plain.csv"), "id,line\na,7\n");
+        Files.writeString(directory.resolve("mixed.csv"), "id,at\nb,\nc,POINT (1 2)\nbad,POINT (\n");
+        Files.writeString(
+                directory.resolve("fleet.geojsonl"),
+                """
+    {"type":"Feature","properties":{"id":"d"},"geometry":null}
+    """);
+        String rules = "\"moving\": true, \"id\": {\"property\": \"id\"}, \"category\": {\"constant\": \"bus\"}";
+        List<WorldFile> files = WorldManifest.parse(
+                """
+    {"files": [{"file": "plain.csv", %1$s}, {"file": "mixed.csv", "csv": {"wkt": "at"}, %1$s},
+               {"file": "fleet.geojsonl", %1$s}]}"""
+                        .formatted(rules),
+                directory);
+
+        assertThat(ReadFile.of(files.get(0)).entity("a").hasGeometry()).isFalse();
+        ReadFile mixed = ReadFile.of(files.get(1));
+        assertThat(mixed.ids()).containsExactly("b", "c");
+        assertThat(mixed.text("c")).isEqualTo("[bus] POINT (1 2)");
+        assertThat(ReadFile.of(files.get(2)).entity("d").hasGeometry()).isFalse();
     }
 }

@@ -7,6 +7,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.world.UnresolvableException.Reason;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -290,5 +291,52 @@ public abstract class ResolutionContract extends WorldFixture {
 
     private static String[] words(String text) {
         return Arrays.stream(text.split(" ", -1)).filter(w -> !w.isEmpty()).toArray(String[]::new);
+    }
+
+    @Test
+    void shouldGiveAMovingStageItsReferencesAndFollowItsFleet() throws Exception {
+        smallTown();
+        NeighborhoodDescriptor buses = PARSER.parse(
+                """
+    {"stages": [{"references": ["zone"], "categories": ["road/major"]},
+                {"from": [0], "moving": true, "categories": ["bus"]}]}""");
+        Resolution before = world.resolve(buses);
+
+        put("bus/1", "bus", "GEOMETRYCOLLECTION EMPTY");
+        assertThat(world.awaitChanges(before.worldVersion(), Duration.ofSeconds(20)))
+                .anyMatch(before.footprint()::isTouchedBy);
+        put("bus/2", "bus", "POINT (50 50)");
+
+        Resolution after = world.resolve(buses);
+        assertThat(after.selected()).extracting(EntityId::value).containsExactly("bus/1", "bus/2");
+        assertThat(after.movingReferences()).containsExactly(geometry("LINESTRING (-0.005 0.005, 0.015 0.005)"));
+    }
+
+    @Test
+    void shouldResolveAMovingStageThatNeedsNoEntity() throws Exception {
+        smallTown();
+
+        Resolution resolution = world.resolve(
+                PARSER.parse("""
+    {"stages": [{"references": [{"wkt": "POINT (1 2)"}], "moving": true}]}"""));
+
+        assertThat(resolution.selected()).isEmpty();
+        assertThat(resolution.worldVersion()).isEqualTo(world.version());
+    }
+
+    @Test
+    void shouldTakeAnEntityWithoutGeometryForDisjointFromEverything() throws Exception {
+        smallTown();
+        put("bus", "bus", "GEOMETRYCOLLECTION EMPTY");
+
+        assertThat(world.entity(EntityId.of("bus")).orElseThrow().hasGeometry()).isFalse();
+        assertThat(resolve(near("zone", "bus", 1e7))).isEmpty();
+        assertThat(resolve(near("bus", "kiosk", 1e7))).isEmpty();
+        assertThat(resolve(stage("zone", List.of("bus"), "{\"relation\":\"within\"}")))
+                .isEmpty();
+        assertThat(resolve(stage("zone", List.of("bus"), "{\"relation\":\"disjoint\"}")))
+                .containsExactly("bus");
+        assertThat(resolve(stage("bus", List.of("kiosk"), "{\"relation\":\"disjoint\"}")))
+                .hasSize(2);
     }
 }

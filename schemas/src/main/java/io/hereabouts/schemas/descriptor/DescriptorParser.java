@@ -30,6 +30,10 @@ import java.util.regex.Pattern;
  */
 public final class DescriptorParser {
 
+    /** For canonical texts, which may be longer than what an edge has checked against its limits. */
+    public static final DescriptorParser CANONICAL =
+            new DescriptorParser(new DescriptorLimits(16 * 1024 * 1024, 10_000, 1_000_000, 100_000, 400));
+
     private static final Pattern DE9IM = Pattern.compile("[TF*012]{9}");
 
     private final DescriptorLimits limits;
@@ -84,15 +88,26 @@ public final class DescriptorParser {
         List<Stage> stages = new ArrayList<>();
         for (int i = 0; i < stageNodes.size(); i++) {
             stages.add(stage(stageNodes.get(i), "$.stages[" + i + "]", i));
+            if (stages.get(i).moving() && i < stageNodes.size() - 1) {
+                throw new InvalidDescriptorException("$.stages[" + i + "].moving", "only the last stage can be moving");
+            }
         }
         List<Integer> select = root.has("select")
                 ? indexes(expectArray(root, "select", "$", 1, limits.maxStages()), "$.select", stages.size(), "a stage")
                 : List.of();
-        return NeighborhoodDescriptor.canonical(stages, select);
+        int last = stages.size() - 1;
+        if (!stages.get(last).moving()) {
+            return NeighborhoodDescriptor.canonical(stages, select);
+        }
+        if (select.stream().anyMatch(index -> index != last)) {
+            throw new InvalidDescriptorException(
+                    "$.select", "expected [" + last + "], only the moving stage, found " + select);
+        }
+        return NeighborhoodDescriptor.canonical(stages, List.of(last));
     }
 
     private Stage stage(JsonNode node, String path, int index) throws InvalidDescriptorException {
-        expectObject(node, path, Set.of("references", "from", "categories", "where", "match"));
+        expectObject(node, path, Set.of("references", "from", "categories", "where", "match", "moving"));
         List<Reference> references = new ArrayList<>();
         if (node.has("references")) {
             JsonNode list = expectArray(node, "references", path, 1, limits.maxReferences());
@@ -110,13 +125,19 @@ public final class DescriptorParser {
         if (references.isEmpty() && from.isEmpty()) {
             throw new InvalidDescriptorException(path, "expected 'references' or 'from', found neither");
         }
-        JsonNode list = expectArray(node, "categories", path, 1, limits.maxCategories());
+        JsonNode moving = node.path("moving");
+        if (node.has("moving") && !moving.isBoolean()) {
+            throw new InvalidDescriptorException(path + ".moving", "expected true or false, found " + brief(moving));
+        }
         List<Category> categories = new ArrayList<>();
-        for (int i = 0; i < list.size(); i++) {
-            categories.add(category(list.get(i), path + ".categories[" + i + "]"));
+        if (node.has("categories") || !moving.booleanValue()) {
+            JsonNode list = expectArray(node, "categories", path, 1, limits.maxCategories());
+            for (int i = 0; i < list.size(); i++) {
+                categories.add(category(list.get(i), path + ".categories[" + i + "]"));
+            }
         }
         Condition where = node.has("where") ? condition(node.get("where"), path + ".where", 1) : Condition.INTERSECTS;
-        return new Stage(references, from, categories, where, quantifier(node, path));
+        return new Stage(references, from, categories, where, quantifier(node, path), moving.booleanValue());
     }
 
     private static Quantifier quantifier(JsonNode node, String path) throws InvalidDescriptorException {

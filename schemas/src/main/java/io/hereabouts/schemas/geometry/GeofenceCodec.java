@@ -14,7 +14,6 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.text.Decimals;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,8 +31,6 @@ import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryFactory;
 import org.locationtech.jts.geom.Point;
-import org.locationtech.jts.io.WKBReader;
-import org.locationtech.jts.io.WKBWriter;
 
 /**
  * Reads and writes the user properties {@code geofence} and {@code location}. Readers take untrusted input, and throw
@@ -61,9 +58,8 @@ public final class GeofenceCodec {
      * What a client has published about its location.
      *
      * @param location null if it has none any more
-     * @param time milliseconds since 1970, if the client has dated it
      */
-    public record Report(@Nullable Location location, OptionalLong time) {}
+    public record Report(@Nullable ReportedLocation location) {}
 
     private GeofenceCodec() {}
 
@@ -99,7 +95,7 @@ public final class GeofenceCodec {
         };
     }
 
-    /** The text from which {@link #read} makes an equal geofence; the same for equal ones. */
+    /** For a geofence that {@link #read} can make: the text of an equal one, the same for equal ones. */
     public static String write(Geofence geofence) {
         if (geofence instanceof Circle circle) {
             return "CIRCLE (" + Decimals.format(circle.center().lon()) + " "
@@ -111,21 +107,6 @@ public final class GeofenceCodec {
         return geofence instanceof Geofence.OfEntity entity
                 ? entity.canonicalText()
                 : GeometryCodec.writeWkt(((Polygons) geofence).geometry());
-    }
-
-    public static byte[] writeWkb(Polygons area) {
-        return new WKBWriter().write(area.geometry());
-    }
-
-    /** Reads what {@link #writeWkb} wrote. */
-    public static Polygons readWkb(ByteBuffer wkb) {
-        byte[] bytes = new byte[wkb.remaining()];
-        wkb.duplicate().get(bytes);
-        try {
-            return new Polygons(new WKBReader().read(bytes));
-        } catch (org.locationtech.jts.io.ParseException e) {
-            throw new IllegalArgumentException("not WKB: " + e.getMessage(), e);
-        }
     }
 
     /** It crosses the antimeridian if west is greater than east (RFC 7946 §5.2). */
@@ -163,6 +144,11 @@ public final class GeofenceCodec {
 
     /** Reads {@code POINT (lon lat)}, a GeoJSON Point, or {@code geo:lat,lon[;u=metres]} (RFC 5870). */
     public static Location readLocation(String text) {
+        return readReported(text).location();
+    }
+
+    /** As {@link #readLocation}, with the accuracy of a geo URI. */
+    public static ReportedLocation readReported(String text) {
         String bare = limited(text).strip();
         if (bare.regionMatches(true, 0, "geo:", 0, "geo:".length())) {
             return geoUri(bare);
@@ -171,12 +157,12 @@ public final class GeofenceCodec {
             throw new IllegalArgumentException("expected POINT (lon lat), a GeoJSON Point or geo:lat,lon");
         }
         if (geometry(bare) instanceof Point point && !point.isEmpty()) {
-            return new Location(point.getX(), point.getY());
+            return new ReportedLocation(new Location(point.getX(), point.getY()));
         }
         throw new IllegalArgumentException("expected a point");
     }
 
-    private static Location geoUri(String text) {
+    private static ReportedLocation geoUri(String text) {
         Matcher uri = GEO_URI.matcher(text);
         if (!uri.matches()
                 || !IntStream.rangeClosed(1, uri.groupCount())
@@ -184,7 +170,10 @@ public final class GeofenceCodec {
                         .allMatch(number -> number == null || Decimals.isDecimal(number))) {
             throw new IllegalArgumentException("expected geo:lat,lon[;u=metres] in WGS 84");
         }
-        return new Location(Decimals.parse(uri.group(2)), Decimals.parse(uri.group(1)));
+        return new ReportedLocation(
+                new Location(Decimals.parse(uri.group(2)), Decimals.parse(uri.group(1))),
+                uri.group(4) == null ? 0 : Float.parseFloat(uri.group(4)),
+                OptionalLong.empty());
     }
 
     /**
@@ -195,11 +184,11 @@ public final class GeofenceCodec {
      */
     public static Optional<Report> readReport(String payload) {
         if (payload.isEmpty()) {
-            return Optional.of(new Report(null, OptionalLong.empty()));
+            return Optional.of(new Report(null));
         }
         JsonNode json = payload.strip().startsWith("{") ? json(limited(payload)) : MissingNode.getInstance();
         if (!json.has("_type")) {
-            return Optional.of(new Report(readLocation(payload), OptionalLong.empty()));
+            return Optional.of(new Report(readReported(payload)));
         }
         if (!json.path("_type").asText().equals("location")) {
             return Optional.empty();
@@ -210,11 +199,12 @@ public final class GeofenceCodec {
                 || !(seconds.isMissingNode() || (seconds.isNumber() && Math.abs(seconds.doubleValue()) < 1e15))) {
             throw new IllegalArgumentException("expected numbers in lon, lat and tst");
         }
-        return Optional.of(new Report(
+        return Optional.of(new Report(new ReportedLocation(
                 new Location(json.path("lon").doubleValue(), json.path("lat").doubleValue()),
+                json.path("acc").floatValue(),
                 seconds.isNumber()
                         ? OptionalLong.of(Math.round(seconds.doubleValue() * 1_000))
-                        : OptionalLong.empty()));
+                        : OptionalLong.empty())));
     }
 
     private static Geometry geometry(String text) {

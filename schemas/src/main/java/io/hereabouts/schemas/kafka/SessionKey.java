@@ -18,6 +18,7 @@ public record SessionKey(String client, String claim, String part) {
     public static final String SUBSCRIPTION_PREFIX = "subscription:";
     public static final String WILL_PREFIX = "will:";
     public static final String PAGE_PREFIX = "page:";
+    public static final String TRACKS_PREFIX = "tracks:";
     private static final String UPLOAD_PREFIX = "upload:";
 
     /** The key of an edge's checkpoint. */

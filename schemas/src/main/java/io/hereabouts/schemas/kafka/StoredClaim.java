@@ -97,6 +97,15 @@ public final class StoredClaim {
         return parts.get(name);
     }
 
+    /** The values of consecutively numbered parts, by their numbers; those that are missing are left out. */
+    public Map<Long, byte[]> pages(String prefix, long first, int count) {
+        Map<Long, byte[]> pages = new LinkedHashMap<>();
+        for (long number = first; number < first + count; number++) {
+            pages.computeIfAbsent(number, each -> parts.get(prefix + each));
+        }
+        return pages;
+    }
+
     /** The parts whose names begin with the prefix; those that cannot be read are left out. */
     public <T extends SpecificRecord> List<T> parts(String prefix, Class<T> type) {
         return parts.entrySet().stream()

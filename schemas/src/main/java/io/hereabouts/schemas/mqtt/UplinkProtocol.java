@@ -28,12 +28,15 @@ public final class UplinkProtocol {
 
     /**
      * The publication, with the Message Expiry Interval that makes it expire in time by this process' clock. That
-     * interval counts from the event time, so it is negative if the clock of the origin is far ahead.
+     * interval counts from the event time, so it is negative if the clock of the origin is far ahead. One that is
+     * late gets the {@link EventTimeProperty}.
      *
      * @param receivedAt when {@code expiresIn} was right, milliseconds since 1970; a log must have it at that time
      */
-    public static Publication unwrap(RelayedPublication relayed, long receivedAt) throws UndecodableException {
-        Publication publication = Framing.decode(relayed.getPublication(), Publication.class);
+    public static Publication unwrap(RelayedPublication relayed, long receivedAt, UserPropertyNames names)
+            throws UndecodableException {
+        Publication publication = EventTimeProperty.ifLate(
+                Framing.decode(relayed.getPublication(), Publication.class), receivedAt, names);
         Long remaining = relayed.getExpiresIn();
         if (remaining == null && publication.getMessageExpiryInterval() == null) {
             return publication;

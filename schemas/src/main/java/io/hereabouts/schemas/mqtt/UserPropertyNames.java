@@ -16,10 +16,12 @@ public final class UserPropertyNames {
     // kept, since these are needed for each publication
     private final String entity;
     private final String location;
+    private final String eventTime;
     private final String geofence;
     private final String neighborhoodId;
     private final String geofenceId;
     private final String publicationId;
+    private final String detect;
 
     /**
      * @param prefix of all names, {@code mqtt.property-prefix}; may be empty
@@ -33,10 +35,12 @@ public final class UserPropertyNames {
         this.prefix = prefix;
         this.entity = prefix + "entity";
         this.location = prefix + "location";
+        this.eventTime = prefix + "event-time";
         this.geofence = prefix + "geofence";
         this.neighborhoodId = prefix + "neighborhood-id";
         this.geofenceId = prefix + "geofence-id";
         this.publicationId = prefix + "publication-id";
+        this.detect = prefix + "detect";
     }
 
     public String prefix() {
@@ -53,6 +57,11 @@ public final class UserPropertyNames {
         return location;
     }
 
+    /** PUBLISH: when it happened, by RFC 3339, if that is not when it arrived. */
+    public String eventTime() {
+        return eventTime;
+    }
+
     /** SUBSCRIBE: where publishers must be; PUBLISH: where subscribers must be. */
     public String geofence() {
         return geofence;
@@ -66,6 +75,21 @@ public final class UserPropertyNames {
     /** SUBSCRIBE: a CEL expression. */
     public String contentFilter() {
         return prefix + "content-filter";
+    }
+
+    /** SUBSCRIBE: events, separated by commas; PUBLISH to the client: one event, and the name of its subscription. */
+    public String detect() {
+        return detect;
+    }
+
+    /** SUBSCRIBE: seconds from the event enter to the event dwell. */
+    public String dwell() {
+        return prefix + "dwell";
+    }
+
+    /** SUBSCRIBE: metres by which a location has to be outside for the event exit. */
+    public String hysteresis() {
+        return prefix + "hysteresis";
     }
 
     /** SUBSCRIBE, UNSUBSCRIBE: a name that the client chose; PUBLISH to the client: one for each that matched. */

@@ -5,7 +5,9 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.avro.Entity;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.TreeSet;
+import org.locationtech.jts.geom.Point;
 import org.locationtech.jts.io.ParseException;
 import org.locationtech.jts.io.WKBReader;
 import org.locationtech.jts.io.WKBWriter;
@@ -20,7 +22,10 @@ public final class EntityRecords {
         return new Entity(
                 worldVersion,
                 entity.categories().stream().map(Category::path).toList(),
-                ByteBuffer.wrap(new WKBWriter().write(entity.geometry())));
+                ByteBuffer.wrap(new WKBWriter().write(entity.geometry())),
+                entity.geometry() instanceof Point point && !point.isEmpty()
+                        ? List.of(point.getX(), point.getY())
+                        : List.of());
     }
 
     /**

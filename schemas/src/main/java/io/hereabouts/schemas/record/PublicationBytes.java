@@ -19,7 +19,9 @@ public final class PublicationBytes {
     /** Avro's index 1 of a union: the value is not null. */
     private static final byte PRESENT = 2;
 
-    private static final int LOCATION_BYTES = 2 * Double.BYTES;
+    /** A location up to its time: lon, lat, accuracy, shown, and whether it has a time. */
+    private static final int LOCATION_BYTES = 2 * Double.BYTES + Float.BYTES + 2;
+
     private static final VarHandle DOUBLE =
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -87,7 +89,14 @@ public final class PublicationBytes {
 
     /** Whether it has a geofence, given its {@link #topicRange}. */
     public static boolean isFenced(byte[] framed, long topicRange) {
-        int at = end(topicRange) + 1 + (isLocated(framed, topicRange) ? LOCATION_BYTES : 0);
+        int at = end(topicRange) + 1;
+        if (isLocated(framed, topicRange)) {
+            at += LOCATION_BYTES;
+            // the time is a varint, whose last byte is not negative
+            for (boolean inTime = framed[at - 1] == PRESENT; inTime && at < framed.length; at++) {
+                inTime = framed[at] < 0;
+            }
+        }
         return at < framed.length && framed[at] == PRESENT;
     }
 

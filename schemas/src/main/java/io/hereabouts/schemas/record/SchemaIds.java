@@ -21,6 +21,7 @@ import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.avro.TrackPage;
 import io.hereabouts.schemas.avro.UploadWatermark;
 import io.hereabouts.schemas.avro.Will;
 import java.io.IOException;
@@ -62,6 +63,7 @@ public final class SchemaIds {
     public static final int FIELD_REPORT = 21;
     public static final int MEMBERS = 22;
     public static final int UPLOAD_WATERMARK = 23;
+    public static final int TRACK_PAGE = 24;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -86,7 +88,8 @@ public final class SchemaIds {
             Map.entry(RELAYED_PUBLICATION, RelayedPublication.getClassSchema()),
             Map.entry(FIELD_REPORT, FieldReport.getClassSchema()),
             Map.entry(MEMBERS, Members.getClassSchema()),
-            Map.entry(UPLOAD_WATERMARK, UploadWatermark.getClassSchema()));
+            Map.entry(UPLOAD_WATERMARK, UploadWatermark.getClassSchema()),
+            Map.entry(TRACK_PAGE, TrackPage.getClassSchema()));
 
     /** By old id, the schemas that earlier releases wrote and this one does not. */
     private static final Map<Integer, Schema> RETIRED = read(Map.of());

@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.settings;
 
+import io.hereabouts.model.entity.Category;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
 import java.nio.file.Path;
@@ -26,6 +27,8 @@ public interface StackSettings {
     Mqtt mqtt();
 
     Security security();
+
+    Devices devices();
 
     Edge edge();
 
@@ -195,9 +198,15 @@ public interface StackSettings {
         /** The security file; absent: everybody may do everything. */
         Optional<Path> file();
 
-        /** How often that file is checked for changes. */
+        /** How often that file and the devices file are checked for changes. */
         @WithDefault("5s")
         Duration reload();
+    }
+
+    /** Clients that cannot send user properties. */
+    interface Devices {
+        /** The devices file; absent: there are no rules and no named subscriptions. */
+        Optional<Path> file();
     }
 
     /** The bridge between MQTT and Kafka. */
@@ -250,6 +259,9 @@ public interface StackSettings {
 
         /** For so long after its receipt the location of a client counts; absent: for ever. */
         Optional<Duration> locationMaxAge();
+
+        /** Categories whose point entities give their location to publications about them that have none. */
+        Optional<List<Category>> locateEntities();
 
         /** Refuse a PUBLISH whose entity the world model does not know, with 0x83. */
         @WithDefault("false")

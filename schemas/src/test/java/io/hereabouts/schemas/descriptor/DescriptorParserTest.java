@@ -2,6 +2,7 @@ package io.hereabouts.schemas.descriptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
@@ -178,5 +179,23 @@ class DescriptorParserTest {
         String json = "{\"stages\":[{\"references\":[{\"wkt\":\"" + wkt + "\"}],\"categories\":[\"x\"]}]}";
         InvalidDescriptorException e = catchThrowableOfType(InvalidDescriptorException.class, () -> parser.parse(json));
         assertThat(e).hasMessage("$.stages[0].references[0].wkt: nested deeper than 32");
+    }
+
+    @Test
+    void shouldSelectOnlyAMovingStage() throws Exception {
+        String two =
+                """
+    {"stages": [{"references": ["a"], "categories": ["x"], "moving": %s},
+                {"from": [0], "moving": true}]%s}""";
+        NeighborhoodDescriptor moving = parser.parse(two.formatted(false, ""));
+
+        assertThat(moving.select()).containsExactly(1);
+        assertThat(parser.parse(moving.canonicalText())).isEqualTo(moving);
+        assertThat(NeighborhoodDescriptor.isMoving(moving.canonicalText())).isTrue();
+        assertThatThrownBy(() -> parser.parse(two.formatted(true, "")))
+                .hasMessage("$.stages[0].moving: only the last stage can be moving");
+        assertThatThrownBy(() -> parser.parse(two.formatted(1, ""))).hasMessageContaining("expected true or false");
+        assertThatThrownBy(() -> parser.parse(two.formatted(false, ", \"select\": [0, 1]")))
+                .hasMessageStartingWith("$.select: expected [1]");
     }
 }

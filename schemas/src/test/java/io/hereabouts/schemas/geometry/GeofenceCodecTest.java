@@ -30,7 +30,7 @@ class GeofenceCodecTest {
             "{\"type\":\"Polygon\",\"coordinates\":[[[0,0],[1,0],[1,1],[0,0]]]}",
             "POINT (13.4 52.5)",
             "geo:52.5,13.4;u=30",
-            "{\"_type\":\"location\",\"lat\":52.5,\"lon\":13.4,\"tst\":1700000000}");
+            "{\"_type\":\"location\",\"lat\":52.5,\"lon\":13.4,\"acc\":12,\"tst\":1700000000}");
 
     @ParameterizedTest
     @CsvSource(
@@ -110,9 +110,12 @@ class GeofenceCodecTest {
     @Test
     void shouldReadOwnTracks() {
         assertThat(GeofenceCodec.readReport(SAMPLES.get(SAMPLES.size() - 1)))
-                .contains(new GeofenceCodec.Report(new Location(13.4, 52.5), OptionalLong.of(1_700_000_000_000L)));
+                .contains(new GeofenceCodec.Report(
+                        new ReportedLocation(new Location(13.4, 52.5), 12, OptionalLong.of(1_700_000_000_000L))));
         assertThat(GeofenceCodec.readReport("{\"_type\":\"lwt\"}")).isEmpty();
-        assertThat(GeofenceCodec.readReport("")).contains(new GeofenceCodec.Report(null, OptionalLong.empty()));
+        assertThat(GeofenceCodec.readReport("")).contains(new GeofenceCodec.Report(null));
+        assertThat(GeofenceCodec.readReported("geo:52.5,13.4,30;u=7.5").accuracy())
+                .isEqualTo(7.5f);
     }
 
     /** A stored geofence has to come back as the same one, or a shared subscription would become another group. */

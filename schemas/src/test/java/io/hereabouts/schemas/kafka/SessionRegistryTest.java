@@ -136,7 +136,10 @@ class SessionRegistryTest {
     private void cursor(String id, Map<String, Long> needs) {
         ByteBuffer none = ByteBuffer.allocate(0);
         StoredQueue queue = new StoredQueue("e", 0L, List.of(), true, List.of(), none, 0L, 0, none, needs);
-        write(id, SessionKey.CURSOR, Framing.encode(new SessionCursor(60L, null, "", false, List.of(), null, queue)));
+        write(
+                id,
+                SessionKey.CURSOR,
+                Framing.encode(new SessionCursor(60L, null, "", false, List.of(), null, queue, null)));
     }
 
     private Optional<SessionKey> write(String id, String part, byte @Nullable [] value) {

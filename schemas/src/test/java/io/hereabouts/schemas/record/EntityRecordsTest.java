@@ -30,14 +30,16 @@ class EntityRecordsTest {
 
     @Test
     void shouldRefuseWhatIsNoEntity() {
-        assertThatThrownBy(() -> EntityRecords.fromRecord("x", new Entity(1L, List.of("a"), null)))
+        assertThatThrownBy(() -> EntityRecords.fromRecord("x", new Entity(1L, List.of("a"), null, List.of())))
                 .isExactlyInstanceOf(UndecodableException.class)
                 .hasMessageContaining("PostGIS");
         Entity good = EntityRecords.toRecord(city.get(0), 1);
         assertThatThrownBy(() -> EntityRecords.fromRecord("", good)).isExactlyInstanceOf(UndecodableException.class);
-        assertThatThrownBy(() -> EntityRecords.fromRecord("x", new Entity(1L, List.of(), good.getGeometry())))
+        assertThatThrownBy(
+                        () -> EntityRecords.fromRecord("x", new Entity(1L, List.of(), good.getGeometry(), List.of())))
                 .isExactlyInstanceOf(UndecodableException.class);
-        assertThatThrownBy(() -> EntityRecords.fromRecord("x", new Entity(1L, List.of("/"), good.getGeometry())))
+        assertThatThrownBy(() ->
+                        EntityRecords.fromRecord("x", new Entity(1L, List.of("/"), good.getGeometry(), List.of())))
                 .isExactlyInstanceOf(UndecodableException.class);
     }
 
@@ -52,7 +54,7 @@ class EntityRecordsTest {
                 wkb[random.nextInt(Math.min(wkb.length, 20))] = (byte) random.nextInt();
             }
             try {
-                EntityRecords.fromRecord("x", new Entity(1L, List.of("a"), ByteBuffer.wrap(wkb)));
+                EntityRecords.fromRecord("x", new Entity(1L, List.of("a"), ByteBuffer.wrap(wkb), List.of()));
             } catch (UndecodableException e) {
                 assertThat(e.getMessage()).startsWith("entity x");
             }

@@ -3,6 +3,7 @@ package io.hereabouts.schemas.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.Publication;
 import java.nio.charset.StandardCharsets;
@@ -59,6 +60,24 @@ class PublicationBytesTest {
                 assertThat(length).isBetween(1, bytes.length - at);
             } catch (UndecodableException e) {
                 assertThat(e.getMessage()).isNotBlank();
+            }
+        }
+    }
+
+    @Test
+    void shouldFindTheGeofenceBehindALocationWithAnyTime() throws Exception {
+        for (Long time : Arrays.asList(null, 0L, 1L, -1L, 128L, 1_700_000_000_000L, Long.MIN_VALUE)) {
+            for (String geofence : Arrays.asList(null, "AROUND (1)")) {
+                byte[] bytes = Framing.encode(Publication.newBuilder(Records.publication(new SplittableRandom(1)))
+                        .setLocation(new LonLat(13.4, 52.5, 3f, true, time))
+                        .setGeofence(geofence)
+                        .build());
+                long range = PublicationBytes.topicRange(bytes);
+
+                assertThat(PublicationBytes.lat(bytes, range)).isEqualTo(52.5);
+                assertThat(PublicationBytes.isFenced(bytes, range))
+                        .as("time %s", time)
+                        .isEqualTo(geofence != null);
             }
         }
     }

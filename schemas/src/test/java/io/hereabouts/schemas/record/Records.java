@@ -11,6 +11,7 @@ import io.hereabouts.schemas.avro.FilterInterest;
 import io.hereabouts.schemas.avro.FilterPosition;
 import io.hereabouts.schemas.avro.GroupFailover;
 import io.hereabouts.schemas.avro.InterestRequest;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.PartitionExpansionState;
@@ -69,14 +70,17 @@ final class Records {
                         integer(r),
                         null);
             case SchemaIds.APPLIED -> new Applied(integer(r), integer(r), number(r), number(r));
-            case SchemaIds.ENTITY -> new Entity(number(r), list(r, () -> text(r)), r.nextBoolean() ? null : bytes(r));
+            case SchemaIds.ENTITY ->
+                new Entity(
+                        number(r), list(r, () -> text(r)), r.nextBoolean() ? null : bytes(r), list(r, r::nextDouble));
             case SchemaIds.STORED_SUBSCRIPTION ->
                 new StoredSubscription(
                         text(r),
                         text(r),
                         text(r),
                         text(r),
-                        false,
+                        NameKind.GEOFENCE_ID,
+                        "",
                         "",
                         "",
                         integer(r),
@@ -97,7 +101,8 @@ final class Records {
                         r.nextBoolean(),
                         list(r, () -> new ReceivedPublish(integer(r), text(r), r.nextBoolean())),
                         null,
-                        r.nextBoolean() ? null : queue(r));
+                        r.nextBoolean() ? null : queue(r),
+                        null);
             case SchemaIds.QUEUE_PAGE -> new QueuePage(list(r, () -> copyKind(r)), list(r, () -> copy(r)));
             case SchemaIds.EDGE_CHECKPOINT ->
                 new EdgeCheckpoint(
@@ -142,7 +147,10 @@ final class Records {
                 List.of(),
                 list(r, () -> integer(r)),
                 r.nextBoolean() ? RetainFlag.CLEARED : RetainFlag.RETAINED,
-                list(r, () -> text(r)));
+                list(r, () -> text(r)),
+                text(r),
+                list(r, () -> text(r)),
+                r.nextBoolean());
     }
 
     private static QueuedCopy copy(SplittableRandom r) {

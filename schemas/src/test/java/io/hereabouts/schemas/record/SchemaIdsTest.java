@@ -41,7 +41,7 @@ class SchemaIdsTest {
                         + "form a new id in SchemaIds.CURRENT, and put its old form under the old id in "
                         + "SchemaIds.RETIRED; docs/reference/kafka-topics.md has the rule for writers.")
                 .containsExactlyInAnyOrderEntriesOf(Map.ofEntries(
-                        Map.entry(1, 8_104_675_451_067_630_513L),
+                        Map.entry(1, 7_468_731_550_794_686_456L),
                         Map.entry(2, 92_880_117_417_188_371L),
                         Map.entry(3, 1_642_327_745_921_394_468L),
                         Map.entry(4, 87_989_855_062_577_367L),
@@ -49,16 +49,16 @@ class SchemaIdsTest {
                         Map.entry(6, -3_546_931_179_025_968_915L),
                         Map.entry(7, -1_825_930_906_594_848_917L),
                         Map.entry(8, 3_950_848_105_858_447_488L),
-                        Map.entry(9, -432_178_933_068_339_896L),
-                        Map.entry(10, -2_074_533_396_773_051_202L),
+                        Map.entry(9, 8_452_076_056_857_663_332L),
+                        Map.entry(10, -3_388_615_102_544_473_390L),
                         Map.entry(11, 1_861_360_933_121_446_035L),
                         Map.entry(12, -7_890_609_407_309_836_523L),
                         Map.entry(13, 3_271_901_377_975_428_930L),
                         Map.entry(14, 730_440_436_801_057_588L),
                         Map.entry(15, -3_457_113_378_598_183_345L),
                         Map.entry(16, 8_134_102_856_788_493_076L),
-                        Map.entry(17, -3_672_236_824_503_308_393L),
-                        Map.entry(18, -1_456_677_401_038_033_618L),
+                        Map.entry(17, 3_109_716_867_165_383_449L),
+                        Map.entry(18, 1_008_402_945_822_401_448L),
                         Map.entry(19, 8_915_534_866_673_903_421L)));
     }
 

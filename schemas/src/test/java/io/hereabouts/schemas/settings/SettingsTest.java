@@ -3,10 +3,12 @@ package io.hereabouts.schemas.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -156,5 +158,13 @@ class SettingsTest {
                 .containsEntry("security.protocol", "SSL")
                 .containsEntry("max.poll.records", "9")
                 .containsEntry("enable.auto.commit", false);
+    }
+
+    @Test
+    void shouldReadCategories() throws Exception {
+        StackSettings settings =
+                Settings.load(Optional.empty(), Map.of("edge.locate-entities", "parking,stop/bus"), Map.of());
+
+        assertThat(settings.edge().locateEntities()).contains(List.of(Category.of("parking"), Category.of("stop/bus")));
     }
 }

@@ -21,9 +21,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import net.sf.geographiclib.Geodesic;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
 import org.locationtech.jts.io.ParseException;
 import org.locationtech.jts.io.WKTReader;
 
@@ -49,11 +52,11 @@ public final class Oracle {
                 throw new IllegalArgumentException("two entities have the id " + entity.id());
             }
         }
-        Map<NeighborhoodDescriptor, Set<String>> resolved = new HashMap<>();
+        Map<NeighborhoodDescriptor, Predicate<Published>> resolved = new HashMap<>();
         for (Subscribed s : subscriptions) {
             NeighborhoodDescriptor descriptor = s.descriptor();
-            this.subscriptions.add(
-                    new Active(s, descriptor == null ? null : resolved.computeIfAbsent(descriptor, this::resolve)));
+            this.subscriptions.add(new Active(
+                    s, descriptor == null ? any -> true : resolved.computeIfAbsent(descriptor, this::matcher)));
         }
     }
 
@@ -106,36 +109,67 @@ public final class Oracle {
         return publications.stream().flatMap(p -> expect(p).stream()).toList();
     }
 
-    /** The ids of the entities in a neighborhood. */
-    public SortedSet<String> resolve(NeighborhoodDescriptor descriptor) {
+    private Predicate<Published> matcher(NeighborhoodDescriptor descriptor) {
+        Set<String> entities = resolve(descriptor);
+        Predicate<Published> isMember = p -> p.entity() != null && entities.contains(p.entity());
+        Stage stage = descriptor.movingStage().orElse(null);
+        if (stage == null) {
+            return isMember;
+        }
+        List<Geometry> references = references(stage, stages(descriptor));
+        return p -> (stage.categories().isEmpty() || isMember.test(p))
+                && p.location() != null
+                && holds(stage.match(), stage.where(), point(p.location()), references);
+    }
+
+    private static Geometry point(Location location) {
+        return new GeometryFactory().createPoint(new Coordinate(location.lon(), location.lat()));
+    }
+
+    private List<Set<String>> stages(NeighborhoodDescriptor descriptor) {
         List<Set<String>> results = new ArrayList<>();
         for (Stage stage : descriptor.stages()) {
             results.add(resolve(stage, results));
         }
+        return results;
+    }
+
+    /** The ids of the entities in a neighborhood; with a moving stage, of those that may come into it. */
+    public SortedSet<String> resolve(NeighborhoodDescriptor descriptor) {
+        List<Set<String>> results = stages(descriptor);
         SortedSet<String> selected = new TreeSet<>();
         descriptor.select().forEach(index -> selected.addAll(results.get(index)));
         return selected;
     }
 
-    private Set<String> resolve(Stage stage, List<Set<String>> earlier) {
-        Set<String> referenceIds = new HashSet<>();
+    private static Set<String> referenceIds(Stage stage, List<Set<String>> earlier) {
+        Set<String> ids = new HashSet<>();
+        stage.named().forEach(id -> ids.add(id.value()));
+        stage.from().forEach(index -> ids.addAll(earlier.get(index)));
+        return ids;
+    }
+
+    private List<Geometry> references(Stage stage, List<Set<String>> earlier) {
         List<Geometry> references = new ArrayList<>();
         for (Reference reference : stage.references()) {
-            if (reference instanceof Reference.ToEntity entity) {
-                referenceIds.add(entity.id().value());
-            } else if (reference instanceof Reference.ToGeometry geometry) {
+            if (reference instanceof Reference.ToGeometry geometry) {
                 references.add(geometryOf(geometry));
             }
         }
-        stage.from().forEach(index -> referenceIds.addAll(earlier.get(index)));
-        referenceIds.forEach(id -> references.add(known(id).geometry()));
+        referenceIds(stage, earlier).forEach(id -> references.add(known(id).geometry()));
+        return references;
+    }
+
+    private Set<String> resolve(Stage stage, List<Set<String>> earlier) {
+        Set<String> referenceIds = referenceIds(stage, earlier);
+        List<Geometry> references = references(stage, earlier);
 
         Set<String> result = new HashSet<>();
         for (PhysicalEntity candidate : world.values()) {
             String id = candidate.id().value();
             if (!referenceIds.contains(id)
                     && isOneOf(candidate, stage.categories())
-                    && holds(stage.match(), stage.where(), candidate.geometry(), references)) {
+                    && (stage.moving() || holds(stage.match(), stage.where(), candidate.geometry(), references))) {
                 result.add(id);
             }
         }
@@ -183,15 +217,11 @@ public final class Oracle {
         }
     }
 
-    /**
-     * A subscription with what its neighborhood holds.
-     *
-     * @param entities ids; null for a plain subscription
-     */
-    private record Active(Subscribed subscription, @Nullable Set<String> entities) {
+    /** A subscription with what its neighborhood holds. */
+    private record Active(Subscribed subscription, Predicate<Published> neighborhood) {
         boolean matches(Published p) {
             return !(subscription.noLocal() && subscription.client().equals(p.publisher()))
-                    && (entities == null || (p.entity() != null && entities.contains(p.entity())))
+                    && neighborhood.test(p)
                     && covers(subscription.geofence(), p.location())
                     && Topics.matches(subscription.topicFilter(), p.topic());
         }

@@ -188,12 +188,19 @@ final class PublishHandler extends ChannelDuplexHandler {
     }
 
     /**
-     * Null if no acknowledgement can say it: MQTT 3 has no reason codes, and MQTT 5 allows some only in a DISCONNECT.
+     * Null if the connection has to end instead: MQTT 5 allows some reason codes only in a DISCONNECT. MQTT 3 has none,
+     * so what is refused for good is acknowledged, or the client would send it for ever.
      */
     private static @Nullable Object refusal(
             ChannelHandlerContext ctx, int packetId, boolean isPuback, ReasonCode reasonCode, String reason) {
+        if (ClientConnectionContext.of(ctx.channel()).getProtocolVersion() != ProtocolVersion.MQTTv5) {
+            if (reasonCode == ReasonCode.QUOTA_EXCEEDED) {
+                return null;
+            }
+            return isPuback ? new PUBACK(packetId) : new PUBREC(packetId);
+        }
         Mqtt5PubAckReasonCode code = Mqtt5PubAckReasonCode.fromCode(reasonCode.code());
-        if (code == null || ClientConnectionContext.of(ctx.channel()).getProtocolVersion() != ProtocolVersion.MQTTv5) {
+        if (code == null) {
             return null;
         }
         Mqtt5UserProperties none = Mqtt5UserProperties.NO_USER_PROPERTIES;

@@ -20,7 +20,7 @@ public interface PublishIntake {
     record Taken(CompletableFuture<Void> stored) implements Outcome {}
 
     /**
-     * It is answered with an error, or dropped at QoS 0.
+     * It is answered with an error, or dropped at QoS 0. In MQTT 3 it is acknowledged, unless the code is 0x97.
      *
      * @param code of the acknowledgement, or else of a DISCONNECT
      * @param after what the answer waits for

@@ -22,6 +22,7 @@ import io.hereabouts.bridge.delivery.Outbox;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -82,7 +83,12 @@ class DeliveryHandlerTest {
                 .setUserProperties(List.of(new UserProperty("k", "1")))
                 .build();
         Recipient recipient = new Recipient(
-                "c", 1, List.of(new Constraint.Name("n", false)), List.of(3, 4), RetainFlag.RETAINED, null);
+                "c",
+                1,
+                List.of(new Constraint.Name("n", NameKind.NEIGHBORHOOD_ID)),
+                List.of(3, 4),
+                RetainFlag.RETAINED,
+                null);
         AtomicBoolean reported = new AtomicBoolean();
 
         handler.send(

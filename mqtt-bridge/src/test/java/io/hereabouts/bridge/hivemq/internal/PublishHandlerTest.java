@@ -111,7 +111,7 @@ class PublishHandlerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"MQTTv5, PACKET_TOO_LARGE", "MQTTv3_1_1, NOT_AUTHORIZED"})
+    @CsvSource({"MQTTv5, PACKET_TOO_LARGE", "MQTTv3_1_1, QUOTA_EXCEEDED"})
     void shouldAnswerWhatCameBeforeAndDisconnectIfNoAcknowledgementHasTheCode(
             ProtocolVersion version, ReasonCode code) {
         ClientConnectionContext.of(channel).setProtocolVersion(version);

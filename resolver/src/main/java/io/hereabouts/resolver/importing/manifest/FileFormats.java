@@ -24,6 +24,11 @@ public final class FileFormats {
         return OsmPbfFile.isPbf(file) || OsmXmlFile.isOsmXml(file);
     }
 
+    /** True if the name says that it is CSV. */
+    public static boolean isNamedCsv(Path file) {
+        return file.toString().matches("(?i).*\\.[ct]sv(\\.gz)?");
+    }
+
     /** As {@link #of(Path, CsvLayout, String, ImportRules)}, without a layer. */
     public static WorldFile of(Path file, @Nullable CsvLayout csv, ImportRules rules) throws IOException {
         return of(file, csv, null, rules);
@@ -65,7 +70,10 @@ public final class FileFormats {
         if (!GeoJsonFile.isSomethingElse(file)) {
             return new GeoJsonFile(file, rules);
         }
-        if (file.toString().matches("(?i).*\\.[ct]sv(\\.gz)?")) {
+        if (isNamedCsv(file)) {
+            if (rules.moving()) {
+                return new CsvFile(file, CsvLayout.of(new CsvLayout.Nowhere()), rules);
+            }
             throw new IOException(
                     file + " is CSV; name its columns with --lon and --lat or --wkt, or 'csv' in a manifest");
         }

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  *            "decimalComma": true, "encoding": "ISO-8859-1", "multiline": true},
  *    "duplicateIds": "first",                                 or last (the default), or refuse
  *    "repair": true,                                         repairs invalid geometries
+ *    "moving": true,                                         takes rows without geometry
  *    "category": {"constant": "detector"}}]}
  * }</pre>
  */
@@ -103,7 +104,8 @@ public final class WorldManifest {
             @Nullable Id id,
             @Nullable Categories category,
             @Nullable String duplicateIds,
-            boolean repair) {
+            boolean repair,
+            boolean moving) {
 
         WorldFile toFile(Path directory) {
             if (file == null) {
@@ -115,8 +117,9 @@ public final class WorldManifest {
                         id == null ? IdRule.ofFeature() : id.toRule(),
                         categories(path, directory),
                         duplicate(duplicateIds == null ? "last" : duplicateIds),
-                        repair);
-                return FileFormats.of(path, csv == null ? null : csv.toLayout(), layer, rules);
+                        repair,
+                        moving);
+                return FileFormats.of(path, csv == null ? null : csv.toLayout(moving), layer, rules);
             } catch (IOException e) {
                 throw new IllegalArgumentException("file: cannot be read: " + e.getMessage(), e);
             }
@@ -196,15 +199,22 @@ public final class WorldManifest {
             @Nullable String encoding,
             boolean multiline) {
 
-        CsvLayout toLayout() {
+        CsvLayout toLayout(boolean moving) {
             if (separator != null && separator.length() != 1) {
                 throw new IllegalArgumentException("csv.separator: expected one character, found '" + separator + "'");
             }
             return new CsvLayout(
-                    place(), separator == null ? ',' : separator.charAt(0), decimalComma, charset(encoding), multiline);
+                    place(moving),
+                    separator == null ? ',' : separator.charAt(0),
+                    decimalComma,
+                    charset(encoding),
+                    multiline);
         }
 
-        private CsvLayout.Place place() {
+        private CsvLayout.Place place(boolean moving) {
+            if (moving && wkt == null && lon == null && lat == null) {
+                return new CsvLayout.Nowhere();
+            }
             if (wkt != null && lon == null && lat == null) {
                 return new CsvLayout.Wkt(wkt);
             }

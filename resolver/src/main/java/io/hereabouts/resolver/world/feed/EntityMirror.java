@@ -18,7 +18,7 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * Copies the ids and categories of a world in PostGIS to the Kafka topic {@code entities}, so that edges know them,
+ * Copies ids, categories and points of a world in PostGIS to the Kafka topic {@code entities}, so that edges know them,
  * too. The database compares both, and only the difference is written. So doing it again, also after a crash, costs a
  * scan and repairs what is missing. For one thread.
  */
@@ -39,7 +39,7 @@ public final class EntityMirror implements EntityReplica {
     /**
      * What was written.
      *
-     * @param upserted entities that were new or had other categories
+     * @param upserted entities that were new or had other categories or another point
      * @param deleted entities that the world no longer has
      */
     public record Difference(long upserted, long deleted) {}
@@ -73,8 +73,8 @@ public final class EntityMirror implements EntityReplica {
     }
 
     @Override
-    public void upsert(EntityId id, SortedSet<Category> categories) {
-        writer.upsert(id, categories);
+    public void upsert(EntityId id, SortedSet<Category> categories, List<Double> point) {
+        writer.upsert(id, categories, point);
         upserted++;
     }
 
@@ -86,18 +86,17 @@ public final class EntityMirror implements EntityReplica {
 
     private static void note(ConsumerRecord<byte[], byte[]> record, Records records) {
 
-        records.add(
-                new String(record.key(), StandardCharsets.UTF_8),
-                record.value() == null ? null : categories(record.value()));
-    }
-
-    /** The categories in a record; none if it cannot be read or has a geometry, so that it is rewritten. */
-    private static List<String> categories(byte[] value) {
+        String id = new String(record.key(), StandardCharsets.UTF_8);
+        if (record.value() == null) {
+            records.add(id, null, List.of());
+            return;
+        }
+        // no categories if it has a geometry or cannot be read, so that it is rewritten
         try {
-            Entity entity = Framing.decode(value, Entity.class);
-            return entity.getGeometry() == null ? entity.getCategories() : List.of();
+            Entity entity = Framing.decode(record.value(), Entity.class);
+            records.add(id, entity.getGeometry() == null ? entity.getCategories() : List.of(), entity.getPoint());
         } catch (UndecodableException e) {
-            return List.of();
+            records.add(id, List.of(), List.of());
         }
     }
 }

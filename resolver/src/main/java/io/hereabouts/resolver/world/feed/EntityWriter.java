@@ -8,6 +8,7 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the ids and categories of a world whose geometry is in PostGIS to the Kafka topic {@code entities}. Sends
+ * Writes the ids, categories and points of a world that is in PostGIS to the Kafka topic {@code entities}. Sends
  * ahead as far as the producer's buffer allows; {@link #flush} says whether Kafka has all of it. For one thread.
  */
 final class EntityWriter implements AutoCloseable {
@@ -52,9 +53,9 @@ final class EntityWriter implements AutoCloseable {
      *
      * @throws KafkaException if this one or one before could not be written
      */
-    void upsert(EntityId id, SortedSet<Category> categories) {
+    void upsert(EntityId id, SortedSet<Category> categories, List<Double> point) {
         Entity record =
-                new Entity(worldVersion, categories.stream().map(Category::path).toList(), null);
+                new Entity(worldVersion, categories.stream().map(Category::path).toList(), null, point);
         send(id, Framing.encode(record));
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.world.postgis;
 
+import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 import org.postgresql.geometric.PGbox;
 import org.postgresql.geometric.PGpoint;
@@ -9,11 +10,11 @@ final class Boxes {
 
     private Boxes() {}
 
-    /** The same box, to the last bit. */
-    static Envelope envelope(PGbox box) {
-        PGpoint[] corners = box.point;
+    /** The same box, to the last bit; an empty one for NULL, which an entity without geometry has. */
+    static Envelope envelope(@Nullable PGbox box) {
+        PGpoint[] corners = box == null ? null : box.point;
         if (corners == null) {
-            throw new IllegalStateException("the driver made a box without corners");
+            return new Envelope();
         }
         return new Envelope(corners[0].x, corners[1].x, corners[0].y, corners[1].y);
     }

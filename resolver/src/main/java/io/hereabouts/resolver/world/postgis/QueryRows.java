@@ -59,7 +59,7 @@ final class QueryRows implements RawFeature.Source {
         }
         byte[] wkb = rows.getBytes(columns.size() + 2);
         if (wkb == null) {
-            return RawFeature.without(Kind.BAD, position, null, properties, "geometry is null");
+            return RawFeature.without(Kind.NO_GEOMETRY, position, null, properties, "geometry is null");
         }
         if (rows.getInt(columns.size() + 1) == 0) {
             throw new IOException("query, " + position + ": the geometry has no SRID, so nobody knows where it is;"

@@ -20,17 +20,23 @@ final class ReplicaReconciler implements EntityReplica.Records {
     private static final int RECORDS_A_STATEMENT = 10_000;
     private static final int FETCH = 1000;
     private static final String TABLE =
-            "CREATE TEMPORARY TABLE copied (place bigint, id text COLLATE \"C\", categories text) ON COMMIT DROP";
-    private static final String INSERT = "INSERT INTO pg_temp.copied SELECT ? + place, id, categories"
-            + " FROM unnest(?::text[], ?::text[]) WITH ORDINALITY AS records (id, categories, place)";
-    private static final String DIFFERENCES = "SELECT e.id, e.categories, copy.id, copy.categories"
-            + " FROM hereabouts.entity e FULL JOIN"
-            + " (SELECT DISTINCT ON (id) id, categories FROM pg_temp.copied ORDER BY id, place DESC) copy"
-            + " ON copy.id = e.id WHERE array_to_string(e.categories, E'\\n') IS DISTINCT FROM copy.categories";
+            "CREATE TEMPORARY TABLE copied (place bigint, id text COLLATE \"C\", categories text, point float8[])"
+                    + " ON COMMIT DROP";
+    private static final String INSERT = "INSERT INTO pg_temp.copied SELECT ? + place, id, categories, point::float8[]"
+            + " FROM unnest(?::text[], ?::text[], ?::text[]) WITH ORDINALITY AS records (id, categories, point, place)";
+    private static final String DIFFERENCES =
+            "SELECT e.id, e.categories, copy.id, copy.categories, e.point, e.point = copy.point"
+                    + " FROM (SELECT id, categories, CASE WHEN GeometryType(geom) = 'POINT'"
+                    + " THEN ARRAY[ST_X(geom), ST_Y(geom)] ELSE '{}' END AS point FROM hereabouts.entity) e FULL JOIN"
+                    + " (SELECT DISTINCT ON (id) id, categories, point FROM pg_temp.copied"
+                    + " ORDER BY id, place DESC) copy"
+                    + " ON copy.id = e.id WHERE array_to_string(e.categories, E'\\n') IS DISTINCT FROM copy.categories"
+                    + " OR e.point <> copy.point";
 
     private final Connection connection;
     private final List<String> ids = new ArrayList<>();
     private final List<@Nullable String> categories = new ArrayList<>();
+    private final List<String> points = new ArrayList<>();
     private long written;
 
     ReplicaReconciler(Connection connection) {
@@ -77,14 +83,20 @@ final class ReplicaReconciler implements EntityReplica.Records {
         }
         var paths = PostgisWorld.categories(row.getArray(2));
         // whoever writes SQL may have put them in another order, or twice
-        if (!paths.stream().map(c -> c.path()).collect(Collectors.joining("\n")).equals(row.getString(4))) {
-            replica.upsert(EntityId.of(id), paths);
+        if (!row.getBoolean(6)
+                || !paths.stream()
+                        .map(c -> c.path())
+                        .collect(Collectors.joining("\n"))
+                        .equals(row.getString(4))) {
+            replica.upsert(
+                    EntityId.of(id), paths, List.of((Double[]) row.getArray(5).getArray()));
         }
     }
 
     @Override
-    public void add(String id, @Nullable List<String> paths) {
+    public void add(String id, @Nullable List<String> paths, List<Double> point) {
         ids.add(id);
+        points.add(point.stream().map(String::valueOf).collect(Collectors.joining(",", "{", "}")));
         categories.add(paths == null ? null : String.join("\n", paths));
         if (ids.size() == RECORDS_A_STATEMENT) {
             try {
@@ -100,10 +112,12 @@ final class ReplicaReconciler implements EntityReplica.Records {
             statement.setLong(1, written);
             statement.setArray(2, connection.createArrayOf("text", ids.toArray()));
             statement.setArray(3, connection.createArrayOf("text", categories.toArray()));
+            statement.setArray(4, connection.createArrayOf("text", points.toArray()));
             statement.executeUpdate();
         }
         written += ids.size();
         ids.clear();
+        points.clear();
         categories.clear();
     }
 }

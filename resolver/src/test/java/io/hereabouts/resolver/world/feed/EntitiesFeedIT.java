@@ -8,6 +8,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.resolver.TestCity;
 import io.hereabouts.resolver.TestEdge;
 import io.hereabouts.resolver.world.ChangeSet;
@@ -18,6 +19,8 @@ import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.resolver.world.postgis.PostgisConnection;
 import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.schemas.avro.Entity;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.kafka.EntityPoints;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
@@ -250,6 +253,13 @@ class EntitiesFeedIT {
             world.apply(ChangeSet.upsert(
                     List.of(new PhysicalEntity(sensor.id(), sensor.geometry(), categories, sensor.properties()))));
             assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(1, 0));
+
+            world.apply(ChangeSet.upsert(
+                    List.of(new PhysicalEntity(sensor.id(), GeometryCodec.readWkt("POINT (0.1 1e-7)"), categories))));
+            assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(1, 0));
+            EntityPoints points = EntityPoints.read(kafka, topics, List.of(Category.of("b")));
+            assertThat(points.of(sensor.id().value())).isEqualTo(new Location(0.1, 1e-7));
+            assertThat(CITY).allMatch(other -> points.of(other.id().value()) == null);
         }
         List<ConsumerRecord<byte[], byte[]>> records = TestEdge.dump(kafka, topics.entities(), topics.partitions());
         for (ConsumerRecord<byte[], byte[]> record : records) {

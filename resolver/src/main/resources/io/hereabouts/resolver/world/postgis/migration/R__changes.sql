@@ -89,6 +89,7 @@ CREATE OR REPLACE FUNCTION hereabouts.problem(id text, geom geometry, categories
         WHEN GeometryType(geom) NOT IN ('POINT', 'LINESTRING', 'POLYGON', 'MULTIPOINT', 'MULTILINESTRING',
                                         'MULTIPOLYGON', 'GEOMETRYCOLLECTION')
             THEN 'geometry of type ' || GeometryType(geom)
+        WHEN GeometryType(geom) = 'GEOMETRYCOLLECTION' AND ST_NumGeometries(geom) = 0 THEN NULL -- a moving entity
         WHEN ST_IsEmpty(geom) THEN 'geometry is EMPTY'
         WHEN NOT (ST_XMin(geom) >= -180 AND ST_XMax(geom) <= 180 AND ST_YMin(geom) >= -90 AND ST_YMax(geom) <= 90)
             THEN 'a coordinate is outside lon -180..180, lat -90..90, or not finite'

@@ -1,0 +1,36 @@
+# Rules for common devices; see docs/guides/devices.md. The first rule that matches counts.
+publish:
+  # Tasmota: readings, will and results. Commands on cmnd/# stay plain MQTT.
+  - {topic: 'tele/{device}/#', entity: 'sensor/{device}'}
+  - {topic: 'stat/{device}/#', entity: 'sensor/{device}'}
+
+  # Zigbee2MQTT: a friendly name may contain '/', so the exceptions come first.
+  - {topic: 'zigbee2mqtt/bridge/#'}
+  - {topic: 'zigbee2mqtt/{name...}/set'}
+  - {topic: 'zigbee2mqtt/{name...}/set/+'}
+  - {topic: 'zigbee2mqtt/{name...}/get'}
+  - {topic: 'zigbee2mqtt/{name...}/get/+'}
+  - {topic: 'zigbee2mqtt/{name...}/availability', entity: 'zigbee/{name}'}
+  - {topic: 'zigbee2mqtt/{name...}', entity: 'zigbee/{name}'}
+
+  # OwnTracks: its will is on the same topic, and has no position.
+  - topic: 'owntracks/{user}/{device}'
+    entity: 'phone/{user}'
+    location: {lon: /lon, lat: /lat, time: /tst, accuracy: /acc}
+
+  # The Things Stack, forwarded by an MQTT bridge. The position is from the device's payload formatter.
+  - topic: 'v3/+/devices/+/up'
+    entity: 'lora/{/end_device_ids/device_id}'
+    location:
+      lon: /uplink_message/decoded_payload/longitude
+      lat: /uplink_message/decoded_payload/latitude
+      time: /received_at
+
+  # Helsinki's buses and trams (high-frequency positioning, version 1)
+  - topic: '/hfp/v1/journey/+/+/{operator}/{vehicle}/#'
+    entity: 'vehicle/{operator}/{vehicle}'
+    location: {lon: /VP/long, lat: /VP/lat, time: /VP/tst}
+
+  # ESPHome: last, since its topics begin with any name.
+  - {topic: '{node}/sensor/+/state', entity: 'sensor/{node}'}
+  - {topic: '{node}/binary_sensor/+/state', entity: 'sensor/{node}'}

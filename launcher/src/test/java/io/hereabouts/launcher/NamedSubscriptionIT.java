@@ -1,0 +1,399 @@
+package io.hereabouts.launcher;
+
+import static io.hereabouts.launcher.FieldStack.QOS_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAckReasonCode;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.diagnostics.ClientReport;
+import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.field.FieldEdge;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.ParentProcess;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Subscriptions below {@code hereabouts/in/}, with the publisher on another edge. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class NamedSubscriptionIT {
+
+    private static final String IN = "hereabouts/in/";
+    private static final String PARIS = "POINT (2.36 48.88)";
+    private static final String FRANKFURT = "POINT (8.66 50.11)";
+    private static final String IN_PARIS = "{geofence: 'CIRCLE (2.36 48.88, 1000)'}";
+    private static final String IN_FRANKFURT = "{geofence: 'CIRCLE (8.66 50.11, 1000)'}";
+    private static final String IN_ZONES = "{neighborhood: " + TwoEdges.neighborhood() + "}";
+
+    @TempDir
+    static Path directory;
+
+    private final Map<String, String> names = new HashMap<>(Map.of(
+            "paris",
+            IN_PARIS,
+            "zones",
+            IN_ZONES,
+            "changing",
+            IN_PARIS,
+            "roaming",
+            IN_PARIS,
+            "granted",
+            IN_ZONES,
+            "depot",
+            "{geofence: 'CIRCLE (2.36 48.88, 1000)', detect: 'enter,inside,exit'}",
+            "fast",
+            "{content-filter: 'payload.speed > 50'}"));
+    private FieldStack stack;
+    private Edge open;
+    private Edge secured;
+    private MqttTestClient publisher;
+
+    @BeforeAll
+    void start() throws Exception {
+        stack = new FieldStack(directory);
+        writeFile();
+        Path security = Files.writeString(
+                directory.resolve("security.yaml"),
+                "anonymous: {roles: [reader]}\nroles: {reader: {subscribe: [{topics: 'public/#'}]}}");
+        open = edge("open", "bridge.topics=bridged/#");
+        secured = edge("secured", "security.file=" + security);
+        publisher = stack.kafka.add(MqttTestClient.connected(stack.kafka.west.port(), "publisher"));
+    }
+
+    @AfterEach
+    void disconnect() {
+        stack.reset();
+    }
+
+    @AfterAll
+    void stop() {
+        stack.close();
+    }
+
+    @Test
+    void shouldSendEachEventToMosquittoSubAsAMessageOfItsOwn() {
+        var all = mosquitto("all", IN + "depot/#", 3);
+        var any = mosquitto("any", IN + "depot/+/bus/+", 3);
+        var exits = mosquitto("exits", IN + "depot/exit/bus/#", 1);
+
+        publish("bus/7", "here", PARIS);
+        publish("bus/7", "secret", FRANKFURT);
+
+        assertThat(all.join())
+                .isEqualTo(any.join())
+                .containsExactly(
+                        IN + "depot/enter/bus/7=here", IN + "depot/inside/bus/7=here", IN + "depot/exit/bus/7=");
+        assertThat(exits.join()).containsExactly(IN + "depot/exit/bus/7=");
+    }
+
+    @Test
+    void shouldSendRetainedMessagesWithThePrefix() {
+        publisher
+                .blocking()
+                .publish(MqttPackets.message("state/1", QOS_1, "on", "entity", TwoEdges.neighbor())
+                        .extend()
+                        .retain(true)
+                        .build());
+
+        assertThat(run("mosquitto_sub", "-t", IN + "zones/state/#", "-C", "1", "-W", "30", "-F", "%r %t %p")
+                        .strip())
+                .isEqualTo("1 " + IN + "zones/state/1 on");
+    }
+
+    @Test
+    void shouldKeepNamedAndPlainSubscriptionsApart() {
+        MqttTestClient client = stack.subscriber(open.port(), "hereabouts/#");
+        List.of("apart", IN + "paris/apart", IN + "zones/apart").forEach(filter -> client.subscribe(filter, QOS_1));
+        publish("apart", "1", PARIS);
+        awaitReceived(client, "apart=1", IN + "paris/apart=1", IN + "zones/apart=1");
+
+        for (String filter : List.of("apart", IN + "paris/apart")) {
+            assertThat(client.blocking()
+                            .unsubscribeWith()
+                            .topicFilter(filter)
+                            .send()
+                            .getReasonCodes())
+                    .containsExactly(Mqtt5UnsubAckReasonCode.SUCCESS);
+        }
+        publish("apart", "2", PARIS);
+        publish("apart", "3", PARIS);
+
+        awaitReceived(client, IN + "zones/apart=2", IN + "zones/apart=3");
+    }
+
+    @Test
+    void shouldShareAmongAGroup() {
+        MqttTestClient one = stack.subscriber(open.port(), "$share/g/" + IN + "paris/shared");
+        MqttTestClient other = stack.subscriber(open.port(), "$share/g/" + IN + "paris/shared");
+        List<String> buses = FieldStack.numbered("bus/", 40);
+
+        publish("shared", "outside", FRANKFURT);
+        buses.forEach(bus -> publisher.publish("shared", QOS_1, bus, "entity", bus, "location", PARIS));
+
+        await().untilAsserted(() -> assertThat(List.of(one, other))
+                .flatMap(MqttTestClient::payloads)
+                .containsExactlyInAnyOrderElementsOf(buses));
+        assertThat(List.of(one, other)).allSatisfy(member -> assertThat(member.received())
+                .map(each -> each.getTopic().toString())
+                .containsOnly(IN + "paris/shared"));
+    }
+
+    @Test
+    void shouldFilterBridgedMessagesByContent() {
+        MqttTestClient client = stack.subscriber(open.port(), IN + "fast/bridged/#");
+
+        client.publish("bridged/1", QOS_1, "{\"speed\":40}");
+        client.publish("bridged/1", QOS_1, "{\"speed\":60}");
+
+        awaitReceived(client, IN + "fast/bridged/1={\"speed\":60}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rome/#, no subscription named 'rome'",
+        "+/a, no subscription named '+'",
+        "paris, expected a topic filter",
+        "depot/enter, expected a topic filter",
+        "depot/dwell/#, found 'dwell'",
+        "paris/$hereabouts/neighborhoods/#, nobody may publish"
+    })
+    void shouldRefuseWhatCanNeverMatch(String filter, String reason) {
+        Ack ack = FieldStack.subscribe(stack.client(open.port(), "refused"), IN + filter);
+
+        assertThat(ack.code()).isEqualTo(0x8F);
+        assertThat(ack.reason()).contains(reason);
+        assertThat(run("mosquitto_sub", "-t", IN + filter, "-d", "-E")).contains("Subscribed (mid: 1): 128");
+    }
+
+    @Test
+    void shouldRefuseFurtherPropertiesAndSharedEvents() {
+        MqttTestClient client = stack.client(open.port(), "refused");
+
+        assertThat(FieldStack.subscribe(client, IN + "paris/#", "content-filter", "true")
+                        .code())
+                .isEqualTo(0x83);
+        assertThat(FieldStack.subscribe(client, "$share/g/" + IN + "depot/#").code())
+                .isEqualTo(0x83);
+    }
+
+    @Test
+    void shouldLetNobodyPublishThere() {
+        assertThat(publisher.publishAsync(IN + "paris/a", 1, "forged").join().code())
+                .isEqualTo(0x87);
+        assertThat(publisher
+                        .publishAsync(IN + "paris/a", 1, "forged", "bus/7")
+                        .join()
+                        .code())
+                .isEqualTo(0x87);
+        assertThat(run("mosquitto_pub", "-t", "a", "-n", "--will-topic", IN + "paris/a"))
+                .contains("not authorised");
+    }
+
+    @Test
+    void shouldFollowTheFile() throws Exception {
+        MqttTestClient client = stack.client(open.port(), "following");
+        client.subscribe(IN + "changing/follow", QOS_1);
+        client.subscribe("$share/g/" + IN + "changing/follow", QOS_1);
+        client.subscribe("end", QOS_1);
+
+        define("changing", IN_FRANKFURT);
+        awaitServed(open, "following", NamedSubscriptionIT::isInFrankfurt);
+        publish("follow", "1", PARIS);
+        publish("follow", "2", FRANKFURT);
+        awaitReceived(client, IN + "changing/follow=2", IN + "changing/follow=2");
+
+        names.remove("changing");
+        writeFile();
+        awaitServed(open, "following", Constraint::isSuspended);
+        publish("follow", "3", FRANKFURT);
+        publish("end", "", FRANKFURT);
+        awaitReceived(client, "end=");
+        assertThat(open.clients(Duration.ofMinutes(1))
+                        .of("following", Map.of("topic", "follow", "entity", TwoEdges.neighbor()))
+                        .orElseThrow()
+                        .toString())
+                .contains(IN + "changing/follow, suspended");
+
+        define("changing", IN_ZONES);
+        awaitServed(open, "following", each -> !each.isSuspended());
+        publish("follow", "4", PARIS);
+        awaitReceived(client, IN + "changing/follow=4", IN + "changing/follow=4");
+
+        define("changing", "{geofence: 'ENTITY (unknown)'}");
+        awaitServed(open, "following", Constraint::isSuspended);
+    }
+
+    @Test
+    void shouldAuthorizeWithoutThePrefixAndAgainAfterAChange() throws Exception {
+        MqttTestClient client = stack.client(secured.port(), "reader");
+        assertThat(FieldStack.subscribe(client, IN + "granted/private/#").code())
+                .isEqualTo(0x87);
+        assertThat(FieldStack.subscribe(client, IN + "paris/public/#").code()).isEqualTo(0x87);
+        client.subscribe(IN + "granted/public/#", QOS_1);
+
+        define("granted", IN_PARIS);
+        awaitServed(secured, "reader", Constraint::isSuspended);
+
+        define("granted", IN_ZONES);
+        awaitServed(secured, "reader", each -> !each.isSuspended());
+        publish("public/1", "again", FRANKFURT);
+        awaitReceived(client, IN + "granted/public/1=again");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFollowOfflineAndTakeTheDefinitionOfTheNextEdge() throws Exception {
+        Path otherFile =
+                Files.writeString(directory.resolve("other.yaml"), "subscriptions: {roaming: " + IN_ZONES + "}");
+        Edge other = edge("other", "devices.file=" + otherFile);
+        MqttTestClient before =
+                stack.add(MqttTestClient.create(open.port(), "roamer")).startSession(600);
+        before.subscribe(IN + "roaming/roam", QOS_1);
+        before.disconnect();
+        define("roaming", IN_FRANKFURT);
+        awaitServed(open, "roamer", NamedSubscriptionIT::isInFrankfurt);
+        publish("roam", "queued", FRANKFURT);
+
+        MqttTestClient after = stack.add(MqttTestClient.create(other.port(), "roamer"));
+        assertThat(after.resumeSession(600)).isTrue();
+        awaitServed(other, "roamer", each -> !each.descriptor().isEmpty());
+        publish("roam", "live", PARIS);
+
+        awaitReceived(after, IN + "roaming/roam=queued", IN + "roaming/roam=live");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldServeAndFollowOnAFieldEdge() throws Exception {
+        define("field", IN_PARIS);
+        FieldEdge field = stack.launch("field", "devices.file=" + file(), "security.reload=100ms");
+        MqttTestClient client = stack.client(field.port(), "local");
+        client.subscribe(IN + "field/#", QOS_1);
+        client.publish("a", QOS_1, "1", "location", PARIS);
+        awaitReceived(client, IN + "field/a=1");
+
+        define("field", "{geofence: 'CIRCLE (8.66 50.11, 1000)', detect: enter}");
+        await().until(() -> {
+            client.publish("a", QOS_1, "2", "location", FRANKFURT);
+            return !client.received().isEmpty();
+        });
+
+        awaitReceived(client, IN + "field/enter/a=2");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldAuthorizeARoamingSessionForTheDefinitionOfTheNextEdge() throws Exception {
+        Path otherFile =
+                Files.writeString(directory.resolve("fenced.yaml"), "subscriptions: {zones: " + IN_PARIS + "}");
+        Edge other = edge("fenced", "devices.file=" + otherFile, "security.file=" + directory.resolve("security.yaml"));
+        MqttTestClient before =
+                stack.add(MqttTestClient.create(secured.port(), "guest")).startSession(600);
+        before.subscribe(IN + "zones/public/#", QOS_1);
+        before.disconnect();
+
+        assertThat(stack.add(MqttTestClient.create(other.port(), "guest")).resumeSession(600))
+                .isTrue();
+
+        awaitServed(other, "guest", Constraint::isSuspended);
+    }
+
+    private Edge edge(String id, String... more) throws Exception {
+        Map<String, String> settings =
+                new HashMap<>(Map.of("devices.file", file().toString(), "security.reload", "100ms", "mqtt.port", "0"));
+        settings.putAll(ParentProcess.parseSettings(List.of(more)));
+        settings.put("topics.prefix", stack.kafka.topics.prefix());
+        settings.put("topics.partitions", "3");
+        return stack.kafka.add(Edge.launch(
+                EdgeConfig.builder(
+                                EdgeId.of(id), Settings.load(Optional.empty(), settings, Map.of()), stack.kafka.kafka)
+                        .build(),
+                new SimpleMeterRegistry()));
+    }
+
+    private static Path file() {
+        return directory.resolve("devices.yaml");
+    }
+
+    private void define(String name, String properties) throws IOException {
+        names.put(name, properties);
+        writeFile();
+    }
+
+    private void writeFile() throws IOException {
+        StringBuilder yaml = new StringBuilder("subscriptions:\n");
+        names.forEach((name, properties) -> yaml.append("  " + name + ": " + properties + "\n"));
+        Files.move(Files.writeString(directory.resolve("next"), yaml), file(), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** About one entity, so that all are in order. */
+    private void publish(String topic, String payload, String location) {
+        publisher.publish(topic, QOS_1, payload, "entity", TwoEdges.neighbor(), "location", location);
+    }
+
+    private String run(String program, String... arguments) {
+        return Command.run(Stream.concat(
+                                Stream.of(program, "-V", "311", "-q", "1", "-p", String.valueOf(open.port())),
+                                Stream.of(arguments))
+                        .toList())
+                .output();
+    }
+
+    private CompletableFuture<List<String>> mosquitto(String client, String filter, int count) {
+        CompletableFuture<List<String>> lines = CompletableFuture.supplyAsync(
+                () -> run("mosquitto_sub", "-i", client, "-t", filter, "-C", "" + count, "-W", "60", "-F", "%t=%p")
+                        .lines()
+                        .toList(),
+                task -> new Thread(task).start());
+        awaitServed(open, client, any -> true);
+        return lines;
+    }
+
+    private static boolean isInFrankfurt(Constraint constraint) {
+        return constraint.geofence() instanceof Area area && area.covers(new Location(8.66, 50.11));
+    }
+
+    private static void awaitServed(Edge edge, String client, Predicate<Constraint> test) {
+        await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(
+                        edge.client(client).map(ClientReport::subscriptions).orElse(List.of()))
+                .map(served -> served.subscription().constraint())
+                .filteredOn(Constraint::isByTopic)
+                .isNotEmpty()
+                .allMatch(test));
+    }
+
+    private static void awaitReceived(MqttTestClient client, String... messages) {
+        await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(client.received())
+                .map(each -> each.getTopic() + "=" + MqttPackets.payload(each))
+                .containsExactlyInAnyOrder(messages));
+        client.received().clear();
+    }
+}

@@ -1,0 +1,94 @@
+package io.hereabouts.model.geofence;
+
+import io.hereabouts.model.text.Decimals;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The events that a subscription asks for. Immutable.
+ *
+ * @param events at least one
+ * @param dwell seconds of location time from the enter to the dwell event; 0 without that event
+ * @param hysteresis metres by which a fix has to be outside for an exit
+ */
+public record Detection(Set<Event> events, double dwell, double hysteresis) {
+
+    /** Metres. */
+    public static final double DEFAULT_HYSTERESIS = 20;
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,20})?");
+
+    public Detection {
+        events = Collections.unmodifiableSet(EnumSet.copyOf(events));
+    }
+
+    /**
+     * Reads the values of the user properties with these names.
+     *
+     * @return empty if all are absent
+     * @throws IllegalArgumentException with a message that begins with the name of the wrong one
+     */
+    public static Optional<Detection> parse(
+            Optional<String> detect, Optional<String> dwell, Optional<String> hysteresis) {
+        if (detect.isEmpty()) {
+            if (dwell.isPresent() || hysteresis.isPresent()) {
+                throw new IllegalArgumentException(
+                        (dwell.isPresent() ? "dwell" : "hysteresis") + ": given without detect");
+            }
+            return Optional.empty();
+        }
+        Set<Event> events = events(detect.get());
+        if (events.contains(Event.DWELL) != dwell.isPresent()) {
+            throw new IllegalArgumentException(
+                    dwell.isPresent()
+                            ? "dwell: given, but detect does not list the event dwell"
+                            : "dwell: is missing, expected the seconds after which the event dwell is due");
+        }
+        return Optional.of(new Detection(
+                events,
+                dwell.map(text -> number("dwell", text, "seconds")).orElse(0.0),
+                hysteresis.map(text -> number("hysteresis", text, "metres")).orElse(DEFAULT_HYSTERESIS)));
+    }
+
+    private static Set<Event> events(String words) {
+        try {
+            return Stream.of(words.split(",", -1))
+                    .map(String::strip)
+                    .map(Event::parse)
+                    .collect(Collectors.toSet());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("detect: " + e.getMessage(), e);
+        }
+    }
+
+    private static double number(String name, String text, String unit) {
+        if (!NUMBER.matcher(text.strip()).matches()) {
+            throw new IllegalArgumentException(name + ": is '" + text + "', expected " + unit + " from 0 to 999999999");
+        }
+        return Double.parseDouble(text);
+    }
+
+    /** @throws IllegalArgumentException if it is no {@link #canonicalText} */
+    public static Detection ofCanonical(String text) {
+        String[] parts = text.split(" ", -1);
+        if (parts.length != 3) {
+            throw new IllegalArgumentException("'" + text + "' is not events, seconds and metres");
+        }
+        return new Detection(events(parts[0]), Double.parseDouble(parts[1]), Double.parseDouble(parts[2]));
+    }
+
+    /** Such as {@code exit,enter 0 20}. */
+    public String canonicalText() {
+        return words() + " " + Decimals.format(dwell) + " " + Decimals.format(hysteresis);
+    }
+
+    /** The events, separated by commas. */
+    public String words() {
+        return events.stream().map(Event::toString).collect(Collectors.joining(","));
+    }
+}

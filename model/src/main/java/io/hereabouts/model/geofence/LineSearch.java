@@ -1,0 +1,41 @@
+package io.hereabouts.model.geofence;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.LineSegment;
+
+/**
+ * Looks for a covered location on a line, for areas whose border is not known as a geometry. Halves the parts of the
+ * line that are near the area, the longest first. No state.
+ */
+final class LineSearch {
+
+    private static final int MAX_PROBES = 256;
+    private static final double MIN_METRES = 1;
+    /** No degree of latitude or longitude is longer. */
+    private static final double METRES_PER_DEGREE = 111_700;
+
+    private LineSearch() {}
+
+    /** See {@link Area#isCrossedBy}. */
+    static boolean meets(Area area, Location from, Location to) {
+        double east = Math.IEEEremainder(to.lon() - from.lon(), 360);
+        Deque<LineSegment> parts = new ArrayDeque<>();
+        parts.add(new LineSegment(from.lon(), from.lat(), from.lon() + east, to.lat()));
+        for (int probes = 0; probes < MAX_PROBES && !parts.isEmpty(); probes++) {
+            LineSegment part = parts.remove();
+            Coordinate middle = part.midPoint();
+            Location location = new Location(Math.IEEEremainder(middle.x, 360), middle.y);
+            if (area.covers(location)) {
+                return true;
+            }
+            double half = part.getLength() * METRES_PER_DEGREE / 2;
+            if (half > MIN_METRES && area.isNear(location, half)) {
+                parts.add(new LineSegment(part.p0, middle));
+                parts.add(new LineSegment(middle, part.p1));
+            }
+        }
+        return area.covers(from) || area.covers(to);
+    }
+}

@@ -1,0 +1,135 @@
+package io.hereabouts.bridge.config;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A file of rules that is checked for changes at intervals, on a thread of its own. While a new one is invalid, the
+ * last good one stays in force. Thread-safe.
+ *
+ * @param <T> what the file says; immutable
+ */
+public final class WatchedFile<T> implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WatchedFile.class);
+
+    /** How a file is read. */
+    public interface Format<T> {
+        T parse(String text) throws InvalidFileException;
+
+        /** Another file that this one names, and whose changes count as its own. */
+        default Optional<Path> included(T content) {
+            return Optional.empty();
+        }
+    }
+
+    private final String setting;
+    private final Path path;
+    private final Format<T> format;
+    private final Consumer<String> counter;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final ScheduledExecutorService timer;
+
+    // of the file in force, and of the one that it includes
+    private byte[] seen;
+    private byte[] seenIncluded;
+    private String lastProblem = "";
+    private volatile T content;
+
+    /**
+     * Reads the file, and begins to check it for changes.
+     *
+     * @param setting that names the file, for messages
+     * @param counter called with {@code applied} or {@code refused} when the file has changed
+     * @throws IllegalStateException with everything that is wrong with it
+     */
+    public WatchedFile(String setting, Path path, Duration interval, Format<T> format, Consumer<String> counter) {
+        this.setting = setting;
+        this.path = path;
+        this.format = format;
+        this.counter = counter;
+        try {
+            this.seen = Files.readAllBytes(path);
+            this.content = format.parse(new String(seen, StandardCharsets.UTF_8));
+            this.seenIncluded = included(content);
+        } catch (IOException e) {
+            throw new IllegalStateException(setting + " is '" + path + "', which cannot be read", e);
+        } catch (InvalidFileException e) {
+            throw new IllegalStateException(setting + " " + path + ": " + e.getMessage(), e);
+        }
+        this.timer = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, "hereabouts-" + setting);
+            thread.setDaemon(true);
+            return thread;
+        });
+        long millis = interval.toMillis();
+        var unused = timer.scheduleWithFixedDelay(this::reloadIfChanged, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** What is in force. */
+    public T content() {
+        return content;
+    }
+
+    /** Adds a listener, which is called on the file's thread after a change has come into force. */
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    private void reloadIfChanged() {
+        try {
+            byte[] file = Files.readAllBytes(path);
+            // a file that has changed may include another, and the one that it included may be gone
+            if (Arrays.equals(file, seen) && Arrays.equals(included(content), seenIncluded)) {
+                lastProblem = "";
+                return;
+            }
+            T next = format.parse(new String(file, StandardCharsets.UTF_8));
+            seenIncluded = included(next);
+            seen = file;
+            content = next;
+            lastProblem = "";
+            LOG.info("Reloaded {} {}", setting, path);
+            counter.accept("applied");
+            listeners.forEach(Runnable::run);
+        } catch (IOException e) {
+            refuse("cannot be read: " + e.getMessage());
+        } catch (InvalidFileException e) {
+            refuse(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            LOG.error("Failed to reload {} {}", setting, path, e);
+            counter.accept("refused");
+        }
+    }
+
+    private void refuse(String why) {
+        if (!why.equals(lastProblem)) {
+            lastProblem = why;
+            LOG.error("{} {} is not used, what it said before holds: {}", setting, path, why);
+            counter.accept("refused");
+        }
+    }
+
+    private byte[] included(T of) throws IOException {
+        Optional<Path> file = format.included(of);
+        return file.isPresent() ? Files.readAllBytes(file.get()) : new byte[0];
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -1,0 +1,119 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.bridge.event.Detected;
+import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.avro.RetainFlag;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Turns what a publication has matched and caused at one client into its copies: one for all subscriptions by user
+ * properties, and one for each name, and each event, of those by topic. Owned by one thread.
+ */
+final class Recipients {
+
+    private static final Comparator<Subscription> BY_STRENGTH = Comparator.comparing(
+            Subscription::options,
+            Comparator.comparingInt(Subscription.Options::qos).thenComparing(Subscription.Options::retainAsPublished));
+
+    private record Causes(List<Subscription> subscriptions, Set<String> events) {}
+
+    private final Map<String, Causes> byPrefix = new LinkedHashMap<>(2);
+    private boolean redacted = true;
+
+    void matched(Subscription subscription) {
+        add(prefix(subscription), subscription);
+        redacted = false;
+    }
+
+    /** To be called in the order in which the client is to get them. */
+    void detected(Detected detected) {
+        Subscription subscription = detected.subscription();
+        String name = subscription.name().orElseThrow();
+        String prefix = "";
+        if (subscription.constraint().isByTopic()) {
+            String[] levels = name.substring(TopicName.NAMED.length()).split("/", 2);
+            if (levels.length == 2
+                    && !levels[1].equals("+")
+                    && !levels[1].equals(detected.event().toString())) {
+                return;
+            }
+            name = levels[0];
+            prefix = TopicName.NAMED + name + "/" + detected.event() + "/";
+        }
+        add(prefix, subscription).events.add(detected.event() + " " + name);
+        redacted &= !detected.covered();
+    }
+
+    private Causes add(String prefix, Subscription subscription) {
+        Causes causes =
+                byPrefix.computeIfAbsent(prefix, absent -> new Causes(new ArrayList<>(2), new LinkedHashSet<>()));
+        causes.subscriptions.add(subscription);
+        return causes;
+    }
+
+    void addTo(List<Recipient> out, int publishedQos) {
+        byPrefix.forEach((prefix, causes) -> {
+            Recipient recipient = of(causes.subscriptions, publishedQos);
+            out.add(causes.events.isEmpty() ? recipient : recipient.with(prefix, List.copyOf(causes.events), redacted));
+        });
+    }
+
+    static Recipient of(Subscription subscription, int publishedQos) {
+        return of(
+                subscription,
+                publishedQos,
+                subscription.options().retainAsPublished() ? RetainFlag.AS_PUBLISHED : RetainFlag.CLEARED);
+    }
+
+    static Recipient of(Subscription subscription, int publishedQos, RetainFlag retain) {
+        Integer identifier = subscription.options().identifier();
+        return new Recipient(
+                subscription.client(),
+                Math.min(publishedQos, subscription.options().qos()),
+                identifier == null ? List.of() : List.of(identifier),
+                retain,
+                subscription.isShared() ? subscription.group() : null,
+                new CopyForm(prefix(subscription), names(subscription), List.of(), false));
+    }
+
+    /** One copy for subscriptions of one client; the strongest decides on QoS and RETAIN. */
+    static Recipient of(List<Subscription> subscriptions, int publishedQos) {
+        Recipient one = of(Collections.max(subscriptions, BY_STRENGTH), publishedQos);
+        if (subscriptions.size() == 1) {
+            return one;
+        }
+        List<Constraint.Name> names = subscriptions.stream()
+                .flatMap(each -> names(each).stream())
+                .distinct()
+                .toList();
+        return new Recipient(
+                one.client(),
+                one.qos(),
+                subscriptions.stream()
+                        .flatMap(each -> Stream.ofNullable(each.options().identifier()))
+                        .distinct()
+                        .toList(),
+                one.retain(),
+                one.group(),
+                new CopyForm(one.form().topicPrefix(), names, List.of(), false));
+    }
+
+    private static List<Constraint.Name> names(Subscription subscription) {
+        Constraint constraint = subscription.constraint();
+        return constraint.id() == null || constraint.isByTopic() ? List.of() : List.of(constraint.id());
+    }
+
+    private static String prefix(Subscription subscription) {
+        return subscription.constraint().isByTopic() ? subscription.name().orElseThrow() + "/" : "";
+    }
+}

@@ -1,0 +1,88 @@
+package io.hereabouts.bridge.devices;
+
+import io.hereabouts.bridge.config.InvalidFileException;
+import io.hereabouts.bridge.config.Yaml;
+import io.hereabouts.bridge.subscription.ConstraintParser;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a devices file says. Immutable.
+ *
+ * @param publish in the order of the file
+ * @param subscriptions by name, which is one topic level; a constraint has that name as its id
+ */
+public record DevicesFile(List<PublishRule> publish, Map<String, ConstraintParser.Valid> subscriptions) {
+
+    /** What holds without a file. */
+    public static final DevicesFile NONE = new DevicesFile(List.of(), Map.of());
+
+    /** The keys of the file never have {@code mqtt.property-prefix}. */
+    private static final UserPropertyNames KEYS = UserPropertyNames.DEFAULT;
+
+    public DevicesFile {
+        publish = List.copyOf(publish);
+        subscriptions = Map.copyOf(subscriptions);
+    }
+
+    /** @throws InvalidFileException with line and reason of everything that is wrong */
+    public static DevicesFile parse(String yaml, DescriptorLimits limits) throws InvalidFileException {
+        ConstraintParser parser = new ConstraintParser(limits, KEYS);
+        return Yaml.read(yaml, "'publish' or 'subscriptions'", file -> {
+            List<PublishRule> rules =
+                    file.list("publish").stream().map(PublishRule::new).toList();
+            Map<String, ConstraintParser.Valid> named = new HashMap<>();
+            file.mappings("subscriptions").forEach((name, written) -> subscription(name, written, parser)
+                    .ifPresent(valid -> named.put(name, valid)));
+            file.done();
+            return new DevicesFile(rules, named);
+        });
+    }
+
+    private static Optional<ConstraintParser.Valid> subscription(String name, Yaml written, ConstraintParser parser) {
+        if (name.isEmpty() || name.chars().anyMatch(c -> "/+#".indexOf(c) >= 0 || Character.isISOControl(c))) {
+            written.problem("", "expected a name that is one topic level, without '/', '+' and '#'");
+            return Optional.empty();
+        }
+        Map<String, List<String>> properties = new HashMap<>();
+        for (String key :
+                List.of(KEYS.neighborhood(), KEYS.geofence(), KEYS.contentFilter(), "detect", "dwell", "hysteresis")) {
+            written.textOrJson(key).ifPresent(value -> properties.put(key, List.of(value)));
+        }
+        written.done();
+        if (Stream.of(KEYS.neighborhood(), KEYS.geofence(), KEYS.contentFilter())
+                .noneMatch(written::has)) {
+            written.problem("", "expected neighborhood, geofence or content-filter");
+            return Optional.empty();
+        }
+        properties.put(written.has(KEYS.geofence()) ? KEYS.geofenceId() : KEYS.neighborhoodId(), List.of(name));
+        ConstraintParser.Result result = parser.parse(key -> properties.getOrDefault(key, List.of()));
+        if (result instanceof ConstraintParser.Invalid invalid) {
+            written.problem("", invalid.text());
+            return Optional.empty();
+        }
+        return Optional.of((ConstraintParser.Valid) result);
+    }
+
+    /** The first rule that matches; null if none does. Linear in the number of rules. */
+    public PublishRule.@Nullable Match match(DeviceMessage message) {
+        for (PublishRule rule : publish) {
+            PublishRule.Match match = rule.match(message);
+            if (match != null) {
+                return match;
+            }
+        }
+        return null;
+    }
+
+    /** Whether what becomes of a message with this topic name may depend on {@code {username}}. */
+    public boolean dependsOnUser(String topic) {
+        return publish.stream().anyMatch(rule -> rule.dependsOnUser(topic));
+    }
+}

@@ -1,0 +1,55 @@
+package io.hereabouts.bridge.devices;
+
+import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.bridge.subscription.ConstraintParser;
+import io.hereabouts.model.geofence.Detection;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.avro.NameKind;
+import java.util.List;
+
+/**
+ * What a topic filter below {@code hereabouts/in/} stands for. Immutable.
+ *
+ * @param topicFilter without prefix, name and event
+ * @param named the properties of the name; the id of their constraint is what precedes {@code topicFilter}
+ */
+public record NamedFilter(TopicFilter topicFilter, ConstraintParser.Valid named) {
+
+    /**
+     * Parses {@code hereabouts/in/<name>/<topic filter>} or, for a name with {@code detect},
+     * {@code hereabouts/in/<name>/<event or +>/<topic filter>} and {@code hereabouts/in/<name>/#}.
+     *
+     * @param subscribed begins with {@link TopicName#NAMED}
+     * @throws IllegalArgumentException saying what was expected
+     */
+    public static NamedFilter parse(TopicFilter subscribed, DevicesFile file) {
+        String[] levels = subscribed.value().substring(TopicName.NAMED.length()).split("/", 2);
+        ConstraintParser.Valid valid = file.subscriptions().get(levels[0]);
+        if (valid == null) {
+            throw new IllegalArgumentException("devices.file has no subscription named '" + levels[0] + "'");
+        }
+        String prefix = TopicName.NAMED + levels[0];
+        Detection detection = valid.constraint().detection();
+        if (detection != null && levels.length == 2 && !levels[1].equals("#")) {
+            levels = levels[1].split("/", 2);
+            List<String> events =
+                    detection.events().stream().sorted().map(Object::toString).toList();
+            if (!levels[0].equals("+") && !events.contains(levels[0])) {
+                throw new IllegalArgumentException("expected " + String.join(", ", events) + " or + after " + prefix
+                        + "/, found '" + levels[0] + "'");
+            }
+            prefix += "/" + levels[0];
+        }
+        if (levels.length == 1 || levels[1].isEmpty()) {
+            throw new IllegalArgumentException("expected a topic filter, as in " + prefix + "/#");
+        }
+        if (levels[1].startsWith("$") || levels[1].startsWith(TopicName.NAMED)) {
+            throw new IllegalArgumentException("nobody may publish to " + levels[1]);
+        }
+        return new NamedFilter(
+                TopicFilter.parse(levels[1]),
+                new ConstraintParser.Valid(
+                        valid.constraint().named(new Constraint.Name(prefix, NameKind.TOPIC)), valid.descriptor()));
+    }
+}

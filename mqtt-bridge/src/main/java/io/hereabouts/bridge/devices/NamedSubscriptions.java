@@ -1,0 +1,154 @@
+package io.hereabouts.bridge.devices;
+
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.SessionListener;
+import io.hereabouts.bridge.security.Acl;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionListener;
+import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the subscriptions below {@code hereabouts/in/} as the devices file defines them. A changed one is replaced as
+ * by a SUBSCRIBE. If that would be refused, it is {@linkplain Constraint#isSuspended suspended} until the file allows it
+ * again: MQTT cannot notify a client that one subscription has ended, so it would never subscribe again. Owned by the
+ * edge's thread, but for {@link #parse}.
+ */
+public final class NamedSubscriptions implements SessionListener, SubscriptionListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NamedSubscriptions.class);
+
+    private final EdgeRuntime runtime;
+    private final Devices devices;
+    private final Security security;
+    private final SubscriptionTable table;
+
+    /** Of the sessions that have had a connection to this run of the edge. A session's ACL never changes. */
+    private final Map<String, Acl> acls = new HashMap<>();
+
+    /** Those that may differ from the file. */
+    private final Set<Subscription.Key> due = new HashSet<>();
+
+    private final Set<Subscription.Key> underWay = new HashSet<>();
+    private final Set<Subscription.Key> failed = new HashSet<>();
+
+    public NamedSubscriptions(EdgeRuntime runtime, Devices devices, Security security, SubscriptionTable table) {
+        this.runtime = runtime;
+        this.devices = devices;
+        this.security = security;
+        this.table = table;
+    }
+
+    /** Begins to follow the file; to be called before the runtime starts. */
+    public void follow(SubscriptionService service) {
+        devices.onChange(() -> runtime.loop().execute(() -> table.forEach(this::check)));
+        runtime.every(EdgeRuntime.TICK, () -> {
+            List<Subscription.Key> keys = List.copyOf(due);
+            due.clear();
+            keys.forEach(key -> reconcile(key, service));
+        });
+        runtime.every(EdgeRuntime.SWEEP, () -> {
+            due.addAll(failed);
+            failed.clear();
+        });
+    }
+
+    /** {@link NamedFilter#parse} with the present file. Thread-safe. */
+    public NamedFilter parse(TopicFilter subscribed) {
+        return NamedFilter.parse(subscribed, devices.current());
+    }
+
+    /** The client has connected with this ACL. */
+    public void admitted(String client, Acl acl) {
+        if (acls.put(client, acl) == null) {
+            table.ofClient(client).forEach(this::check);
+        }
+    }
+
+    @Override
+    public void restored(String client) {
+        table.ofClient(client).forEach(this::check);
+    }
+
+    @Override
+    public void removed(String client) {
+        acls.remove(client);
+    }
+
+    /** The file may have changed while the SUBSCRIBE was pending. */
+    @Override
+    public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
+        check(subscription);
+    }
+
+    private void check(Subscription subscription) {
+        if (subscription.constraint().isByTopic()) {
+            due.add(subscription.key());
+        }
+    }
+
+    private void reconcile(Subscription.Key key, SubscriptionService service) {
+        Subscription served = table.get(key);
+        if (served == null || !served.constraint().isByTopic() || underWay.contains(key)) {
+            return;
+        }
+        NamedFilter filter;
+        try {
+            filter = parse(served.subscribed().topicFilter());
+        } catch (IllegalArgumentException e) {
+            suspend(served, String.valueOf(e.getMessage()), service);
+            return;
+        }
+        Constraint wanted = filter.named().constraint();
+        Optional<Acl> acl = Optional.ofNullable(acls.get(key.client()));
+        boolean awaitsAcl = acl.isEmpty() && security.access().isPresent();
+        if (awaitsAcl || wanted.demandsSame(served.constraint())) {
+            return;
+        }
+        if (!filter.topicFilter().equals(served.topicFilter())) {
+            suspend(served, "detect was added or removed, and with it the topic level for the event", service);
+        } else if (served.isShared() && (wanted.detection() != null || wanted.geofence() instanceof Geofence.Around)) {
+            suspend(served, "AROUND and detect cannot be shared", service);
+        } else if (!security.maySubscribe(
+                acl, filter.topicFilter(), filter.named().descriptor(), wanted.revealsLocations())) {
+            suspend(served, "not authorized", service);
+        } else {
+            replace(served, wanted, service);
+        }
+    }
+
+    private void replace(Subscription served, Constraint wanted, SubscriptionService service) {
+        Subscription.Key key = served.key();
+        underWay.add(key);
+        var unused = service.replace(served, wanted).thenAccept(verdict -> {
+            underWay.remove(key);
+            (verdict.code() == ReasonCode.SUCCESS ? due : failed).add(key);
+            if (verdict.code() != ReasonCode.SUCCESS && verdict.code() != ReasonCode.QUOTA_EXCEEDED) {
+                suspend(served, verdict.reason(), service);
+            }
+        });
+    }
+
+    private void suspend(Subscription served, String why, SubscriptionService service) {
+        if (!served.constraint().isSuspended() && served.equals(table.get(served.key()))) {
+            LOG.warn("Suspending subscription {} of client {}: {}", served.subscribed(), served.client(), why);
+            runtime.metrics().refused("subscribe", "suspended");
+            service.suspend(served);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.hereabouts.bridge.devices;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the devices file makes of a message, for people. A value that it does not produce is null. Immutable.
+ *
+ * @param rule the first that matches
+ * @param location as WKT
+ * @param accuracy in metres
+ * @param time by RFC 3339
+ * @param missing by the name of each value that the rule cannot produce, why not
+ */
+public record RuleReport(
+        @Nullable String rule,
+        @Nullable String entity,
+        @Nullable String location,
+        @Nullable Float accuracy,
+        @Nullable String time,
+        Map<String, String> missing) {
+
+    public RuleReport {
+        missing = Map.copyOf(missing);
+    }
+
+    public static RuleReport of(DevicesFile file, DeviceMessage message) {
+        PublishRule.Match match = file.match(message);
+        Map<String, String> missing = new HashMap<>();
+        if (match == null) {
+            return new RuleReport(null, null, null, null, null, missing);
+        }
+        EntityId entity = match.entity(missing::put);
+        ReportedLocation at = match.location(missing::put);
+        return new RuleReport(
+                match.rule(),
+                entity == null ? null : entity.value(),
+                at == null ? null : at.location().toString(),
+                at == null || at.accuracy() == 0 ? null : at.accuracy(),
+                at == null || at.time().isEmpty()
+                        ? null
+                        : Timestamps.format(at.time().getAsLong()),
+                missing);
+    }
+
+    /** A line for each value. */
+    public List<String> lines() {
+        List<String> lines =
+                new ArrayList<>(List.of(line("rule", rule), line("entity", entity), line("location", location)));
+        if (location != null) {
+            lines.add(line("accuracy", accuracy == null ? null : accuracy + " m"));
+            lines.add(line("time", time));
+        }
+        return lines;
+    }
+
+    private String line(String name, @Nullable String value) {
+        String none = missing.containsKey(name) ? "none: " + missing.get(name) : "none";
+        return String.format("%-9s %s", name, value == null ? none : value);
+    }
+}

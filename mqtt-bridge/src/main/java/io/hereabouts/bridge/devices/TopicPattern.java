@@ -1,0 +1,115 @@
+package io.hereabouts.bridge.devices;
+
+import io.hereabouts.model.topic.TopicFilter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A topic filter whose wildcards may have names: {@code {name}} is one level, and {@code {name...}} one or more. There
+ * is at most one of variable length, so matching is linear in the length of the topic name. Immutable.
+ */
+final class TopicPattern {
+
+    private static final Pattern VARIABLE = Pattern.compile("\\{([\\w-]+)(\\.\\.\\.)?}");
+
+    private enum Kind {
+        LITERAL,
+        ONE,
+        MANY,
+        ANY_REST
+    }
+
+    /** @param text the literal, or the variable's name; empty for {@code +} and {@code #} */
+    private record Level(Kind kind, String text) {}
+
+    private final String source;
+    private final List<Level> levels = new ArrayList<>();
+    private final List<String> variables = new ArrayList<>();
+
+    /** @throws IllegalArgumentException saying what is wrong */
+    TopicPattern(String source) {
+        this.source = TopicFilter.parse(source).value();
+        for (String level : source.split("/", -1)) {
+            levels.add(level(level));
+        }
+        if (levels.stream()
+                        .filter(level -> level.kind() == Kind.MANY || level.kind() == Kind.ANY_REST)
+                        .count()
+                > 1) {
+            throw new IllegalArgumentException("expected at most one {name...} or #");
+        }
+    }
+
+    private Level level(String text) {
+        Matcher variable = VARIABLE.matcher(text);
+        if (variable.matches()) {
+            String name = variable.group(1);
+            if (variables.contains(name)) {
+                throw new IllegalArgumentException("has {" + name + "} twice");
+            }
+            variables.add(name);
+            return new Level(variable.group(2) == null ? Kind.ONE : Kind.MANY, name);
+        }
+        if (text.contains("{") || text.contains("}")) {
+            throw new IllegalArgumentException("has '" + text + "', expected {name} or {name...} as a whole level");
+        }
+        return switch (text) {
+            case "+" -> new Level(Kind.ONE, "");
+            case "#" -> new Level(Kind.ANY_REST, "");
+            default -> new Level(Kind.LITERAL, text);
+        };
+    }
+
+    /** The position of a variable among the values of a {@link #match}; -1 if there is none with this name. */
+    int indexOf(String variable) {
+        return variables.indexOf(variable);
+    }
+
+    /** The values of the variables; null if the topic name does not match. */
+    @Nullable
+    List<String> match(String topic) {
+        List<String> values = new ArrayList<>();
+        int from = 0;
+        for (int i = 0; i < levels.size(); i++) {
+            Level level = levels.get(i);
+            if (level.kind() == Kind.ANY_REST) {
+                return values;
+            }
+            int end = level.kind() == Kind.MANY ? beforeLast(topic, levels.size() - 1 - i) : endOfLevel(topic, from);
+            if (end < from) {
+                return null;
+            }
+            if (level.kind() == Kind.LITERAL) {
+                if (end - from != level.text().length() || !topic.startsWith(level.text(), from)) {
+                    return null;
+                }
+            } else if (!level.text().isEmpty()) {
+                values.add(topic.substring(from, end));
+            }
+            from = end + 1;
+        }
+        return from > topic.length() ? values : null;
+    }
+
+    private static int endOfLevel(String topic, int from) {
+        int slash = topic.indexOf('/', from);
+        return slash < 0 ? topic.length() : slash;
+    }
+
+    /** Where the topic name ends without its last levels; -1 if nothing is left. */
+    private static int beforeLast(String topic, int count) {
+        int end = topic.length();
+        for (int i = 0; i < count; i++) {
+            end = topic.lastIndexOf('/', end - 1);
+        }
+        return end;
+    }
+
+    @Override
+    public String toString() {
+        return source;
+    }
+}

@@ -1,0 +1,207 @@
+package io.hereabouts.bridge.event;
+
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.StoredEvents;
+import io.hereabouts.schemas.avro.StoredTrack;
+import io.hereabouts.schemas.avro.StoredVisit;
+import io.hereabouts.schemas.avro.TrackPage;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event state of one session, and its stored form: a log of changed tracks in pages, whose end is part of the
+ * cursor. Storing costs time in proportion to what has changed. When the log has twice as many tracks as there are, new
+ * pages replace it. Owned by the edge's thread.
+ */
+final class TrackLog {
+
+    /** So many changed tracks are written with each cursor before they become a page. */
+    private static final int MAX_RECENT = 64;
+
+    /** The memory of the tracks in a page, which takes about a fifth of that. */
+    private static final long PAGE_BYTES = 2L << 20;
+
+    private static final int MAX_UNDO = 10_000;
+
+    private record Undo(long offset, Track before) {}
+
+    final Map<TopicFilter, Tracker> trackers = new HashMap<>(2);
+
+    private final Map<Long, byte[]> pages = new LinkedHashMap<>(2);
+
+    /** Null while all is to be written anew, as for a session that is never stored. */
+    private @Nullable Set<Track> recent;
+
+    private long nextPage;
+    private long logged;
+    private boolean outdated;
+
+    /** Tracks as they were before their events, from an offset on. Kept once {@link #retain} has been called. */
+    private final Deque<Undo> undo = new ArrayDeque<>(0);
+
+    private long undoFrom = Long.MAX_VALUE;
+
+    void moved(Track track) {
+        if (recent != null && recent.add(track) && recent.size() > logged + MAX_RECENT) {
+            recent = null;
+        }
+    }
+
+    /** The delivery at this offset has caused an event. */
+    void caused(long offset, Track before) {
+        outdate();
+        if (undoFrom != Long.MAX_VALUE && undo.add(new Undo(offset, before)) && undo.size() > MAX_UNDO) {
+            undoFrom = undo.remove().offset + 1;
+        }
+    }
+
+    /** Reading the deliveries again from the stored cursor would repeat events, or give others. */
+    void outdate() {
+        outdated = true;
+    }
+
+    boolean isOutdated() {
+        return outdated;
+    }
+
+    void forget(Tracker removed) {
+        undo.removeIf(each -> each.before.tracker == removed);
+    }
+
+    /** The pages may have visits that are no more. */
+    void rewrite() {
+        recent = null;
+    }
+
+    Events.Stored encode() {
+        Set<Track> changed = recent;
+        if (changed == null
+                || logged + changed.size()
+                        > 2L
+                                * trackers.values().stream()
+                                        .mapToLong(Tracker::size)
+                                        .sum()) {
+            pages.clear();
+            logged = 0;
+            changed = tracks().collect(Collectors.toCollection(LinkedHashSet::new));
+        }
+        if (changed.size() > MAX_RECENT
+                || changed.stream().mapToLong(Track::bytes).sum() >= PAGE_BYTES) {
+            for (Iterator<Track> rest = changed.iterator(); rest.hasNext(); ) {
+                pages.put(nextPage++, page(rest));
+            }
+            logged += changed.size();
+            changed = new LinkedHashSet<>();
+        }
+        recent = changed;
+        outdated = false;
+        return new Events.Stored(
+                new StoredEvents(nextPage - pages.size(), pages.size(), ByteBuffer.wrap(page(changed.iterator()))),
+                new LinkedHashMap<>(pages));
+    }
+
+    /** See {@link Events#retain}. */
+    void retain(long from, long position) {
+        undoFrom = Math.min(undoFrom, position);
+        while (!undo.isEmpty() && undo.element().offset < from) {
+            undo.remove();
+        }
+    }
+
+    /** See {@link Events#export}. A track without events since then may be newer: its fixes are too old, and had none. */
+    @Nullable
+    StoredEvents export(long from) {
+        if (from < undoFrom) {
+            return null;
+        }
+        Map<Map.Entry<Tracker, String>, Track> earlier = new HashMap<>();
+        undo.forEach(each -> earlier.putIfAbsent(Map.entry(each.before.tracker, each.before.thing), each.before));
+        Stream<Track> then = tracks().map(track -> earlier.getOrDefault(Map.entry(track.tracker, track.thing), track));
+        return new StoredEvents(0L, 0, ByteBuffer.wrap(page(then.iterator())));
+    }
+
+    private Stream<Track> tracks() {
+        return trackers.values().stream().flatMap(Tracker::tracks);
+    }
+
+    /** Takes as many tracks as fit. */
+    private static byte[] page(Iterator<Track> tracks) {
+        Map<String, Integer> names = new LinkedHashMap<>();
+        ToIntFunction<String> index = name -> names.computeIfAbsent(name, absent -> names.size());
+        List<StoredTrack> stored = new ArrayList<>();
+        long bytes = 0;
+        while (bytes < PAGE_BYTES && tracks.hasNext()) {
+            Track track = tracks.next();
+            List<StoredVisit> visits = track.visits.stream()
+                    .filter(visit -> !visit.fence().removed)
+                    .map(visit -> new StoredVisit(
+                            index.applyAsInt(visit.fence().subscription.name().orElseThrow()), visit.millis()))
+                    .toList();
+            stored.add(new StoredTrack(
+                    index.applyAsInt(track.tracker.topicFilter.value()),
+                    track.thing,
+                    track.lon,
+                    track.lat,
+                    track.time,
+                    track.time - track.plausible,
+                    visits));
+            bytes += track.bytes();
+        }
+        return Framing.encode(new TrackPage(List.copyOf(names.keySet()), stored));
+    }
+
+    /** Leaves out what belongs to no subscription. */
+    void restore(Events.Stored stored) throws UndecodableException {
+        nextPage = stored.cursor().getFirstPage() + stored.cursor().getPages();
+        try {
+            for (byte[] page : stored.pages().values()) {
+                restore(Framing.decode(page, TrackPage.class));
+            }
+            restore(Framing.decode(stored.cursor().getRecent(), TrackPage.class));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new UndecodableException("track page: " + e.getMessage());
+        }
+    }
+
+    private void restore(TrackPage page) {
+        for (StoredTrack stored : page.getTracks()) {
+            Tracker tracker = trackers.get(TopicFilter.parse(page.getNames().get(stored.getTopicFilter())));
+            if (tracker == null || !Location.isValid(stored.getLon(), stored.getLat())) {
+                continue;
+            }
+            List<Visit> visits = new ArrayList<>();
+            for (StoredVisit visit : stored.getVisits()) {
+                Fence fence = tracker.fences.get(page.getNames().get(visit.getSubscription()));
+                if (fence != null) {
+                    visits.add(new Visit(fence, visit.getMillis()));
+                }
+            }
+            Track track = tracker.track(stored.getThing());
+            track.lon = stored.getLon();
+            track.lat = stored.getLat();
+            track.time = stored.getTime();
+            track.plausible = stored.getTime() - stored.getAhead();
+            tracker.visit(track, visits);
+        }
+    }
+
+    long bytes() {
+        return trackers.values().stream().mapToLong(Tracker::bytes).sum();
+    }
+}

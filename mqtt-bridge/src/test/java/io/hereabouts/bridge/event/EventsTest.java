@@ -1,0 +1,313 @@
+package io.hereabouts.bridge.event;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.subscription.ConstraintParser;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.Region;
+import io.hereabouts.model.topic.ShareName;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.testkit.oracle.EventOracle;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Places are metres east and north of 0° 0°, and times are seconds. */
+class EventsTest {
+
+    private static final long ARRIVAL = 1_800_000_000;
+    private static final long YEAR = 365 * 86_400L;
+    private static final ConstraintParser PARSER =
+            new ConstraintParser(DescriptorLimits.DEFAULT, UserPropertyNames.DEFAULT);
+
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final SubscriptionTable table = new SubscriptionTable(new ClientLocations(Optional.empty()));
+    private Events events = events(Events.MAX_BYTES);
+    private long offset;
+
+    @Test
+    void shouldNotEnterAgainByAnOlderFixAfterAnExit() {
+        fence("a", 0, 100, "enter,exit");
+        assertThat(fix(0, 0)).containsExactly("enter a");
+        assertThat(fix(200, 10)).containsExactly("exit a");
+        assertThat(fix(90, 8)).isEmpty();
+        assertThat(meters.counter("hereabouts.edge.fixes.late").count()).isOne();
+    }
+
+    @Test
+    void shouldIgnoreStoredFixesThatArriveAfterTheLiveOne() {
+        fence("a", 0, 100, "enter,exit,inside,cross");
+        assertThat(fix(50_000, 0)).isEmpty();
+        assertThat(fix(0, -3 * 86_400)).isEmpty();
+        assertThat(fix(0, -60)).isEmpty();
+        assertThat(fix(-500, -30)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, -9 * YEAR})
+    void shouldCountLaterFixesAfterOneThatIsDatedNextYear(long begin) {
+        fence("a", 0, 100, "enter,exit,dwell", "dwell", "60");
+        assertThat(fix(0, begin)).containsExactly("enter a");
+        assertThat(fix(0, begin + YEAR)).isEmpty();
+        assertThat(fix(0, begin + 60)).containsExactly("dwell a");
+        assertThat(fix(200, begin + 70)).containsExactly("exit a");
+    }
+
+    @Test
+    void shouldRecoverFromAClockThatBeganAYearAhead() {
+        fence("a", 0, 100, "enter,exit");
+        assertThat(fix(0, YEAR)).containsExactly("enter a");
+        assertThat(fix(200, YEAR + 10)).containsExactly("exit a");
+        assertThat(fix(0, YEAR + 8)).isEmpty();
+        assertThat(fix(0, 20)).containsExactly("enter a");
+    }
+
+    @Test
+    void shouldCountAHistoryWhoseFirstFixIsDatedAYearLate() {
+        fence("a", 0, 100, "enter,exit");
+        assertThat(fix(0, -8 * YEAR)).containsExactly("enter a");
+        assertThat(fix(200, -9 * YEAR)).containsExactly("exit a");
+    }
+
+    @Test
+    void shouldCrossAtTheAntimeridian() {
+        fence("east", 179.999 * 111_319.5, 35, "cross");
+        fence("west", -179.999 * 111_319.5, 35, "cross");
+        fence("opposite", 0, 35, "cross");
+        fix("ship", new Location(179.99, 0), 0, 0);
+        assertThat(fix("ship", new Location(-179.99, 0), 0, 200)).containsExactlyInAnyOrder("cross east", "cross west");
+    }
+
+    @Test
+    void shouldEnterOnceWhenAParkedDeviceJittersAboutTheBorder() {
+        fence("a", 0, 100, "enter,exit,cross");
+        assertThat(IntStream.range(0, 100).boxed().flatMap(i -> fix(i % 2 == 0 ? 115 : 85, i).stream()))
+                .containsExactly("enter a");
+    }
+
+    @Test
+    void shouldNotExitByLessThanTheAccuracy() {
+        fence("a", 0, 100, "exit");
+        fix(0, 0);
+        assertThat(fix("bus", at(400, 0), 500, 1)).isEmpty();
+        assertThat(fix("bus", at(400, 0), 200, 2)).containsExactly("exit a");
+    }
+
+    @Test
+    void shouldExitOnlyTheOneOf880FencesAndOnlyTheOneVehicle() {
+        IntStream.range(0, 880).forEach(i -> fence("f" + i, i * 1_000, 100, "enter,exit"));
+        assertThat(fix(7_000, 0)).containsExactly("enter f7");
+        assertThat(fix("other", at(7_000, 0), 0, 0)).containsExactly("enter f7");
+        assertThat(fix(7_500, 1)).containsExactly("exit f7");
+        assertThat(fix("other", at(7_000, 0), 0, 2)).isEmpty();
+    }
+
+    @Test
+    void shouldCrossOnlyBetweenFixesThatAreCloseInTime() {
+        fence("a", 0, 35, "enter,exit,cross");
+        fix(-150, 0);
+        assertThat(fix(150, 20)).containsExactly("cross a");
+        assertThat(fix(-150, 20 + 6 * 3_600)).isEmpty();
+    }
+
+    @Test
+    void shouldReportTheExitBeforeTheEnter() {
+        fence("a", 0, 100, "enter,exit");
+        fence("b", 1_000, 100, "enter,exit");
+        fix(0, 0);
+        assertThat(fix(1_000, 1)).containsExactly("exit a", "enter b");
+        assertThat(fix(0, 2)).containsExactly("exit b", "enter a");
+    }
+
+    @Test
+    void shouldExitWithTheNextFixWhenTheFenceHasShrunk() {
+        fence("a", 0, 500, "enter,exit");
+        fix(400, 0);
+        fix("other", at(0, 0), 0, 0);
+        fence("a", 0, 100, "enter,exit");
+        assertThat(fix(400, 1)).containsExactly("exit a");
+        assertThat(fix("other", at(0, 0), 0, 1)).isEmpty();
+    }
+
+    @Test
+    void shouldEnterAgainAfterAnUnsubscribeAlsoIfRestored() throws Exception {
+        fence("stays", 5_000, 100, "enter");
+        Subscription first = fence("a", 0, 100, "enter");
+        IntStream.range(0, 100).forEach(i -> fix("bus" + i, at(0, 0), 0, 0));
+        events.encode("c");
+        table.remove(first.key());
+        table.put(first);
+        restart(events.encode("c").orElseThrow());
+        assertThat(fix("bus1", at(0, 0), 0, 1)).containsExactly("enter a");
+    }
+
+    @Test
+    void shouldForgetThingsOutsideFirstAndFreeAllWithTheSubscription() {
+        events = events(10_000);
+        Subscription only = fence("a", 0, 100, "enter,exit");
+        fix(0, 0);
+        IntStream.range(0, 1_000).forEach(i -> fix("far" + i, at(900, 0), 0, 1));
+        assertThat(events.bytes()).isBetween(8_500L, 10_000L);
+        assertThat(meters.counter("hereabouts.edge.tracks.evicted").count()).isGreaterThan(900);
+        assertThat(fix(200, 2)).containsExactly("exit a");
+        table.remove(only.key());
+        assertThat(events.bytes()).isZero();
+        assertThat(events.isEmpty()).isTrue();
+    }
+
+    @Test
+    void shouldPreviewAFixWithoutTakingIt() {
+        Subscription only = fence("a", 0, 100, "enter,exit");
+        fix(0, 0);
+        assertThat(events.preview(only, new Fix("bus", at(200, 0), 0, (ARRIVAL + 9) * 1_000, ARRIVAL * 1_000, 0)))
+                .isEqualTo(new Events.Preview(true, false, List.of(Event.EXIT)));
+        assertThat(fix(200, 1)).containsExactly("exit a");
+    }
+
+    @Test
+    void shouldExportTheStateFromBeforeUndeliveredEvents() throws Exception {
+        fence("a", 0, 100, "enter,exit");
+        events.retain("c", 0, 0);
+        fix(0, 0);
+        fix(200, 1);
+        fix(0, 2);
+        events.retain("c", 1, 3);
+        restart(new Events.Stored(events.export("c", 1).orElseThrow(), Map.of()));
+        assertThat(fix(200, 1)).containsExactly("exit a");
+        assertThat(fix(0, 2)).containsExactly("enter a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void shouldAgreeWithTheOracleThroughRestarts(long seed) throws Exception {
+        Random random = new Random(seed);
+        Map<String, EventOracle> oracles = new HashMap<>();
+        for (int i = 0; i < 30; i++) {
+            Subscription each = fence(
+                    "f" + i,
+                    random.nextInt(3_000),
+                    10 + random.nextInt(300),
+                    "enter,exit,inside,dwell,cross",
+                    "dwell",
+                    "100",
+                    "hysteresis",
+                    String.valueOf(i * 3));
+            oracles.put(
+                    "f" + i,
+                    new EventOracle(
+                            Objects.requireNonNull(table.areaOf(each)),
+                            Objects.requireNonNull(each.constraint().detection())));
+        }
+        for (int step = 0; step < 5_000; step++) {
+            int number = random.nextInt(200);
+            String thing = "bus" + number;
+            Location location = at(number * 15 + random.nextDouble(-300, 300), random.nextDouble(-300, 300));
+            long time = step - random.nextLong(50);
+            List<String> expected = new ArrayList<>();
+            oracles.forEach((name, oracle) ->
+                    oracle.expect(thing, location, time * 1_000).forEach(event -> expected.add(event + " " + name)));
+            assertThat(fix(thing, location, 0, time)).as("step %d", step).containsExactlyInAnyOrderElementsOf(expected);
+            if (random.nextInt(20) == 0) {
+                Events.Stored stored = events.encode("c").orElseThrow();
+                assertThat(stored.pages()).hasSizeLessThan(7);
+                if (random.nextInt(20) == 0) {
+                    restart(stored);
+                }
+            }
+        }
+        assertThat(meters.find("hereabouts.edge.events").counters()).allMatch(counter -> counter.count() > 100);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            detect=enter                                  | detect: needs geofence
+            geofence=AROUND (5);detect=leave              | detect: unknown event 'leave'
+            geofence=AROUND (5);detect=dwell              | dwell: is missing
+            geofence=AROUND (5);detect=exit;dwell=5       | dwell: given, but
+            geofence=AROUND (5);hysteresis=5              | hysteresis: given without detect
+            geofence=AROUND (5);detect=exit;hysteresis=-1 | hysteresis: is '-1'
+            geofence=AROUND (5);detect=exit;detect=enter  | detect: expected one
+            """)
+    void shouldRefuse(String properties, String reason) {
+        assertThat(((ConstraintParser.Invalid) parse(List.of(properties.split("[;=]", -1)))).text())
+                .startsWith(reason);
+    }
+
+    private Events events(long maxBytes) {
+        Events next = new Events(new EdgeMetrics(meters), maxBytes);
+        table.addListener(next);
+        return next;
+    }
+
+    private void restart(Events.Stored stored) throws UndecodableException {
+        events = events(Events.MAX_BYTES);
+        table.ofClient("c").forEach(table::put);
+        events.restore("c", stored);
+    }
+
+    private Subscription fence(String name, double east, double radius, String detect, String... more) {
+        List<String> properties = new ArrayList<>(List.of(more));
+        Collections.addAll(
+                properties,
+                "geofence",
+                GeofenceCodec.write(new Circle(at(east, 0), radius)),
+                "geofence-id",
+                name,
+                "detect",
+                detect);
+        Subscription subscription = new Subscription(
+                "c",
+                TopicFilter.parse("#"),
+                ShareName.NONE,
+                ((ConstraintParser.Valid) parse(properties)).constraint(),
+                new Subscription.Options(1, false, false, 0, null));
+        table.put(subscription);
+        return subscription;
+    }
+
+    private static ConstraintParser.Result parse(List<String> pairs) {
+        return PARSER.parse(name -> IntStream.range(0, pairs.size() / 2)
+                .filter(i -> pairs.get(2 * i).equals(name))
+                .mapToObj(i -> pairs.get(2 * i + 1))
+                .toList());
+    }
+
+    private List<String> fix(double east, long time) {
+        return fix("bus", at(east, 0), 0, time);
+    }
+
+    private List<String> fix(String thing, Location location, double accuracy, long time) {
+        Fix fix = new Fix(thing, location, accuracy, (ARRIVAL + time) * 1_000, ARRIVAL * 1_000, offset++);
+        return events.detect("t", List.of(Region.EARTH.id().handle()), fix, (client, work) -> work.run()).stream()
+                .map(each -> each.event() + " " + each.subscription().name().orElseThrow())
+                .toList();
+    }
+
+    private static Location at(double east, double north) {
+        return new Location(east / 111_319.5, north / 110_574.3);
+    }
+}

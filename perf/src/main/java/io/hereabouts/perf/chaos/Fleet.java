@@ -1,0 +1,191 @@
+package io.hereabouts.perf.chaos;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Detection;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.oracle.EventOracle;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.Geometry;
+
+/**
+ * Vehicles that report through a device rule, and an office that subscribes to their events: at a named geofence, and by a
+ * moving stage. Both clients roam with the others, at QoS 2, so each event is to arrive exactly once and in order. For
+ * one thread; the vehicles have their own.
+ */
+final class Fleet implements AutoCloseable {
+
+    static final int CLIENTS = 2;
+
+    private static final int VEHICLES = 100;
+    private static final long PAUSE_MILLIS = 20;
+    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+    private static final Detection DETECTION = new Detection(Set.of(Event.ENTER, Event.EXIT, Event.CROSS), 0, 20);
+
+    private final Map<String, EventOracle> oracles;
+    private final Envelope streets;
+    private final Random random;
+    private final Started clients = new Started();
+    private final ScheduledExecutorService driver = Executors.newSingleThreadScheduledExecutor();
+
+    /** By vehicle and subscription. */
+    private final Map<String, List<String>> expected = new ConcurrentHashMap<>();
+
+    private final Map<String, List<String>> received = new ConcurrentHashMap<>();
+
+    /** The fix that has yet to be accepted. Sending it twice changes no event. */
+    private volatile @Nullable Mqtt5Publish pending;
+
+    private volatile boolean parked;
+    private Instant time = Instant.parse("2020-01-01T00:00:00Z");
+
+    Fleet(SeededCity city, long seed) {
+        this.oracles = Map.of(
+                "depot",
+                new EventOracle(depot(city), DETECTION),
+                "zone",
+                new EventOracle(new Polygons(zone(city)), DETECTION));
+        this.streets = zone(city).getEnvelopeInternal();
+        this.random = new Random(seed);
+        streets.expandBy(streets.getWidth() / 2, streets.getHeight() / 2);
+    }
+
+    /** What the edges need as their {@code devices.file}. */
+    static String devices(SeededCity city) {
+        return """
+                publish:
+                  - {topic: 'fleet/{id}', entity: 'vehicle/{id}', location: {lon: /lon, lat: /lat, time: /time}}
+                subscriptions:
+                  depot: {geofence: '%s', detect: '%s'}
+                """
+                .formatted(GeofenceCodec.write(depot(city)), DETECTION.words());
+    }
+
+    private static Geometry zone(SeededCity city) {
+        return city.entities().stream()
+                .filter(entity -> entity.id().value().equals(city.centralZone()))
+                .findAny()
+                .orElseThrow()
+                .geometry();
+    }
+
+    private static Circle depot(SeededCity city) {
+        Coordinate corner = zone(city).getCoordinate();
+        return new Circle(new Location(corner.x, corner.y), 300);
+    }
+
+    /** Connects, subscribes, and begins to drive. */
+    void start(SeededCity city, Roaming roaming) throws MeasurementException, InterruptedException {
+        MqttClient office = clients.add(roaming.connect("office", this::receive, () -> {}));
+        office.subscribeOrFail("hereabouts/in/depot/+/fleet/#", 2, null, "");
+        MqttClient.Answer answer = office.subscribe(
+                "fleet/#",
+                2,
+                MqttPackets.userProperties(
+                        NAMES.neighborhood(),
+                        "{\"stages\":[{\"references\":[\"" + city.centralZone() + "\"],\"moving\":true}]}",
+                        NAMES.neighborhoodId(),
+                        "zone",
+                        NAMES.detect(),
+                        DETECTION.words()));
+        if (answer.refused()) {
+            throw new MeasurementException("the moving stage was refused: " + answer.refusal());
+        }
+        MqttClient gateway = clients.add(roaming.connect("gateway", message -> {}, () -> {}));
+        var unused = driver.scheduleWithFixedDelay(() -> drive(gateway), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void drive(MqttClient gateway) {
+        Mqtt5Publish fix = pending == null && !parked ? nextFix() : pending;
+        pending = fix;
+        if (fix != null && gateway.publish(fix).join()) {
+            pending = null;
+        }
+    }
+
+    private Mqtt5Publish nextFix() {
+        int id = random.nextInt(VEHICLES);
+        String vehicle = "vehicle/" + id;
+        Location at = new Location(
+                random.nextDouble(streets.getMinX(), streets.getMaxX()),
+                random.nextDouble(streets.getMinY(), streets.getMaxY()));
+        time = time.plusSeconds(1);
+        oracles.forEach((name, oracle) -> oracle.expect(vehicle, at, time.toEpochMilli())
+                .forEach(event -> add(expected, vehicle, event + " " + name, time.toString())));
+        return MqttPackets.message(
+                "fleet/" + id,
+                MqttQos.EXACTLY_ONCE,
+                "{\"lon\": %s, \"lat\": %s, \"time\": \"%s\"}".formatted(at.lon(), at.lat(), time));
+    }
+
+    private void receive(Mqtt5Publish message) {
+        MqttPackets.propertyValues(message, NAMES.detect())
+                .forEach(event -> add(
+                        received,
+                        MqttPackets.propertyValue(message, NAMES.entity()),
+                        event,
+                        MqttPackets.propertyValue(message, NAMES.eventTime())));
+    }
+
+    private static void add(
+            Map<String, List<String>> to, @Nullable String vehicle, String event, @Nullable String time) {
+        to.computeIfAbsent(vehicle + event.substring(event.indexOf(' ')), first -> new CopyOnWriteArrayList<>())
+                .add(event + " " + time);
+    }
+
+    /** Sends no new fix. */
+    void park() {
+        CompletableFuture.runAsync(() -> parked = true, driver)
+                .completeOnTimeout(null, 1, TimeUnit.MINUTES)
+                .join();
+    }
+
+    /** Whether as many events have arrived as are expected. */
+    boolean isComplete() {
+        return count(received) >= count(expected);
+    }
+
+    void report(Result.Builder result) {
+        result.invariant("events delivered", count(expected), count(received))
+                .invariant(
+                        "sequences of events that differ from the oracle's",
+                        0,
+                        expected.entrySet().stream()
+                                .filter(each -> !each.getValue().equals(received.get(each.getKey())))
+                                .count());
+    }
+
+    private static long count(Map<String, List<String>> events) {
+        return events.values().stream().mapToLong(List::size).sum();
+    }
+
+    @Override
+    public void close() {
+        driver.shutdownNow();
+        clients.close();
+    }
+}

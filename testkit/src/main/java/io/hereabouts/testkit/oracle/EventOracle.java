@@ -1,0 +1,76 @@
+package io.hereabouts.testkit.oracle;
+
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Detection;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.model.geofence.Location;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The events of one subscription, from the whole history of each thing: no index, no stored state. For fixes whose times
+ * are within a day of each other. Not thread-safe.
+ */
+public final class EventOracle {
+
+    private static final long MAX_CROSSING_MILLIS = 300_000;
+
+    private record Fix(Location location, long time) {}
+
+    private final Area area;
+    private final Detection detection;
+    private final Map<String, List<Fix>> histories = new HashMap<>();
+
+    public EventOracle(Area area, Detection detection) {
+        this.area = area;
+        this.detection = detection;
+    }
+
+    /**
+     * The events of the thing's next fix, in the order in which they are reported.
+     *
+     * @param time milliseconds
+     */
+    public Set<Event> expect(String thing, Location location, long time) {
+        List<Fix> history = histories.computeIfAbsent(thing, first -> new ArrayList<>());
+        Fix last = history.isEmpty() ? null : history.get(history.size() - 1);
+        if (last != null && time < last.time) {
+            return Set.of();
+        }
+        Fix before = enter(history);
+        history.add(new Fix(location, time));
+        Fix after = enter(history);
+        Set<Event> events = EnumSet.copyOf(detection.events());
+        events.removeIf(event -> !switch (event) {
+            case ENTER -> before == null && after != null;
+            case EXIT -> before != null && after == null;
+            case INSIDE -> area.covers(location);
+            case DWELL -> hasDwelt(after, time) && (last == null || !hasDwelt(before, last.time));
+            case CROSS ->
+                before == null
+                        && after == null
+                        && last != null
+                        && time - last.time <= MAX_CROSSING_MILLIS
+                        && area.isCrossedBy(last.location, location);
+        });
+        return events;
+    }
+
+    private boolean hasDwelt(@Nullable Fix enter, long time) {
+        return enter != null && time - enter.time >= detection.dwell() * 1_000;
+    }
+
+    /** The first fix inside since the last one that was clearly outside. */
+    private @Nullable Fix enter(List<Fix> history) {
+        Fix first = null;
+        for (int i = history.size() - 1; i >= 0 && area.isNear(history.get(i).location, detection.hysteresis()); i--) {
+            first = area.covers(history.get(i).location) ? history.get(i) : first;
+        }
+        return first;
+    }
+}
