@@ -146,6 +146,55 @@ services:
       start_period: 120s
     restart: unless-stopped
 
+  # It can change the world and end sessions, so BIND_ADDRESS does not expose it. It finds the edges by their leases.
+  console:
+    <<: *hereabouts
+    command: console
+    environment:
+      <<: *world
+      HEREABOUTS_CONSOLE_HOST: 0.0.0.0
+      HEREABOUTS_CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8080}
+      HEREABOUTS_CONSOLE_EDGE: mqtt://haproxy:1883
+    ports:
+      - "127.0.0.1:${CONSOLE_PORT:-8080}:8080"
+    depends_on:
+      topics:
+        condition: service_completed_successfully
+      postgis:
+        condition: service_healthy
+    restart: unless-stopped
+
+  # --profile monitoring: docs/guides/monitoring.md
+  prometheus:
+    image: prom/prometheus:v3.5.0
+    profiles: ["monitoring"]
+    ports:
+      - "127.0.0.1:${PROMETHEUS_PORT:-9090}:9090"
+    volumes:
+      - ./docker/monitoring/prometheus:/etc/prometheus:ro
+      - prometheus-data:/prometheus
+    restart: unless-stopped
+
+  grafana:
+    image: grafana/grafana:12.1.0
+    profiles: ["monitoring"]
+    environment:
+      # everybody may look, and nobody can log in
+      GF_AUTH_ANONYMOUS_ENABLED: "true"
+      GF_AUTH_DISABLE_LOGIN_FORM: "true"
+      GF_AUTH_BASIC_ENABLED: "false"
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/provisioning/dashboards/hereabouts.json
+      GF_ANALYTICS_REPORTING_ENABLED: "false"
+      GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
+    ports:
+      - "127.0.0.1:${GRAFANA_PORT:-3000}:3000"
+    volumes:
+      - ./docker/monitoring/grafana/datasources:/etc/grafana/provisioning/datasources:ro
+      - ./docker/monitoring/grafana/dashboards:/etc/grafana/provisioning/dashboards:ro
+    depends_on:
+      - prometheus
+    restart: unless-stopped
+
   # run --rm cli COMMAND: the files of FILES, by default this directory, are in its working directory
   cli:
     image: hereabouts-cli
@@ -165,3 +214,4 @@ volumes:
   kafka-data:
   postgis-data:
   edge-data:
+  prometheus-data:

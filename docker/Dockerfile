@@ -1,4 +1,4 @@
-# Three images from one build: --target hereabouts is the command (router, resolver, topics, world, replay, perf, …),
+# Three images from one build: --target hereabouts is the command (router, resolver, console, topics, world, …),
 # --target cli adds GDAL for 'world import', --target edge is HiveMQ CE with the extension. No BuildKit needed.
 
 FROM maven:3.9-eclipse-temurin-17 AS build
@@ -18,7 +18,7 @@ USER hereabouts
 WORKDIR /var/lib/hereabouts
 # Java prints in the encoding of the locale
 ENV HEREABOUTS_HTTP_HOST=0.0.0.0 LANG=C.UTF-8
-EXPOSE 9400
+EXPOSE 8080 9400
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["/opt/hereabouts/health"]
 ENTRYPOINT ["/opt/hereabouts/hereabouts"]
 

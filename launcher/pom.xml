@@ -43,6 +43,10 @@
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-testkit</artifactId>
     </dependency>
     <dependency>
@@ -76,6 +80,17 @@
     <dependency>
       <groupId>com.hivemq</groupId>
       <artifactId>hivemq-mqtt-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>4.53.0</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>

@@ -7,6 +7,7 @@
     </encoder>
   </appender>
   <logger name="io.hereabouts" level="${HEREABOUTS_LOG:-WARN}"/>
+  <logger name="hereabouts.connections" level="${HEREABOUTS_LOG_CONNECTIONS:-OFF}"/>
   <!-- these warn about what an embedded stack does on purpose -->
   <logger name="org.apache.kafka" level="ERROR"/>
   <logger name="kafka" level="ERROR"/>

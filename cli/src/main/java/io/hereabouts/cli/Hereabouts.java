@@ -1,7 +1,9 @@
 package io.hereabouts.cli;
 
+import io.hereabouts.cli.admin.ClientsCommand;
 import io.hereabouts.cli.admin.DevicesCommand;
 import io.hereabouts.cli.admin.DoctorCommand;
+import io.hereabouts.cli.admin.EdgesCommand;
 import io.hereabouts.cli.admin.ExplainCommand;
 import io.hereabouts.cli.admin.OverlayCommand;
 import io.hereabouts.cli.admin.PasswordCommand;
@@ -39,9 +41,12 @@ import picocli.CommandLine.ParameterException;
             UpCommand.class,
             DoctorCommand.class,
             ExplainCommand.class,
+            ClientsCommand.class,
+            EdgesCommand.class,
             ComponentCommand.Router.class,
             ComponentCommand.Resolver.class,
             ComponentCommand.Edge.class,
+            ComponentCommand.Console.class,
             SubCommand.class,
             PubCommand.class,
             TopicsCommand.class,

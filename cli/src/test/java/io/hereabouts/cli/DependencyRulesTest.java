@@ -25,7 +25,8 @@ class DependencyRulesTest {
         "io.hereabouts.router..",
         "io.hereabouts.bridge..",
         "io.hereabouts.replay..",
-        "io.hereabouts.field.."
+        "io.hereabouts.field..",
+        "io.hereabouts.console.."
     };
 
     @ArchTest
@@ -99,6 +100,14 @@ class DependencyRulesTest {
             .dependOnClassesThat(resideInAPackage("com.hivemq..")
                     .and(resideOutsideOfPackages(
                             "com.hivemq.extension.sdk..", "com.hivemq.embedded", "com.hivemq.client..")));
+
+    @ArchTest
+    static final ArchRule onlyTheConsoleSeesItsServer = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.hereabouts.console..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..");
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =

@@ -131,7 +131,7 @@ class DoctorIT {
             assertThat(gets.out())
                     .startsWith("t/#, neighborhood beside, on edge ")
                     .contains("zone/2 is in the neighborhood", "lag on its partition is 0")
-                    .contains("/clients: connected, 1 active subscription, 0 deliveries not acknowledged, 0 waiting")
+                    .contains(": connected, 1 subscription, 0 deliveries not acknowledged, 0 waiting")
                     .contains("last dropped: none")
                     .doesNotContain("BUT");
             assertThat(gets.code()).isZero();
@@ -149,15 +149,10 @@ class DoctorIT {
         Http admin = new Http(edge.httpPort());
         assertThat(admin.get("/clients?id=explained&entity=zone/2&topic=elsewhere")
                         .body())
-                .contains(
-                        "packet_too_large",
-                        "its edge has asked for it",
-                        "zone/2 is in the neighborhood",
-                        "the filter is at offset")
-                .contains("{\"holds\":false,\"text\":\"topic filter t/# does not match elsewhere\"}");
+                .contains("packet_too_large");
         assertThat(admin.status("/clients?id=explained&entity=zone/2&topic=%23"))
                 .isEqualTo(400);
-        assertThat(admin.status("/clients?id=explained&topic=t")).isEqualTo(400);
+
         assertThat(admin.status("/clients?id=nobody&entity=zone/2")).isEqualTo(404);
         // far from zone 1, and in the partition in which the neighborhood has zone 2
         String far = IntStream.iterate(50, n -> n + 1)
@@ -173,8 +168,29 @@ class DoctorIT {
         assertThat(nobody.out().strip()).isEqualTo("{\"unknownEntity\":false,\"subscriptions\":[],\"edge\":null}");
         assertThat(run("explain", "--client", "nobody", "--entity", "zone/2", "--edge-http", "127.0.0.1:1")
                         .out())
-                .contains("http://127.0.0.1:1/clients does not answer");
+                .contains("127.0.0.1:1 does not answer");
         client.disconnect();
+    }
+
+    @Test
+    @Order(3)
+    void shouldListShowAndDisconnectClients() {
+        try (MqttTestClient tram = MqttTestClient.connected(mqttPort, "tram/7")) {
+            tram.subscribe("t/#", MqttQos.AT_LEAST_ONCE, "content-filter", "payload > 2");
+
+            assertThat(run("edges", "list").out()).containsPattern("127.0.0.1:" + edge.httpPort() + " .* ready");
+            assertThat(run("clients", "list", "TRAM").out())
+                    .hasLineCount(2)
+                    .containsPattern("tram/7 .* connected +- +127.0.0.1 +5.0 +1 ");
+            assertThat(run("clients", "show", "tram/7").out())
+                    .containsPattern("t/# +1 .* active +content-filter=payload > 2");
+            assertThat(run("clients", "disconnect", "tram/7", "--end-session").code())
+                    .isZero();
+            assertThat(run("clients", "list", "tram", "--json").out().strip()).isEqualTo("[]");
+            CommandResult gone = run("clients", "disconnect", "tram/7");
+            assertThat(gone.code()).isEqualTo(1);
+            assertThat(gone.err()).contains("found no session of client 'tram/7'");
+        }
     }
 
     @Test
@@ -218,7 +234,7 @@ class DoctorIT {
     }
 
     private CommandResult explain(String... args) {
-        List<String> all = new ArrayList<>(List.of("explain", "--edge-http", "127.0.0.1:" + edge.httpPort()));
+        List<String> all = new ArrayList<>(List.of("explain"));
         all.addAll(List.of(args));
         return run(all.toArray(String[]::new));
     }

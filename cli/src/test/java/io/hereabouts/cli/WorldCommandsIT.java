@@ -14,7 +14,6 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -281,26 +280,9 @@ class WorldCommandsIT {
 
     @Test
     @Order(60)
-    void shouldDrawWhatTheDocumentationShows() throws Exception {
+    void shouldImportTheTownOfTheDocumentation() throws Exception {
         CommandResult imported = kafka("world", "import", "--manifest", "../docs/examples/town.world.json", "--json");
         assertThat(imported.json().path("entities").asInt()).as(imported.err()).isEqualTo(21);
-        Path picture = directory.resolve("picture.svg");
-        for (String name : List.of("stops-next-door", "street-festival", "sensors-without-parking")) {
-            CommandResult drawn =
-                    kafka("resolve", "../docs/examples/neighborhoods/" + name + ".json", "--svg", picture.toString());
-            assertThat(drawn.code()).as(drawn.err()).isZero();
-            assertThat(drawn.out()).contains("stage 0: ");
-            assertThat(picture).hasSameTextualContentAs(Path.of("../docs/images/neighborhoods/" + name + ".svg"));
-        }
-
-        CommandResult nowhere = kafka("resolve", path("near.json"), "--svg", path("none/picture.svg"));
-        assertThat(nowhere.code()).isEqualTo(2);
-        assertThat(nowhere.out()).isEmpty();
-        assertThat(nowhere.err().strip().lines())
-                .singleElement()
-                .asString()
-                .startsWith("hereabouts: --svg ")
-                .endsWith("none/picture.svg: cannot be written: no such directory");
     }
 
     private static void assertUsage(CommandResult result, String why) {

@@ -1,5 +1,6 @@
 package io.hereabouts.field;
 
+import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.LogPosition;
@@ -7,7 +8,6 @@ import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
-import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.hivemq.HiveMqBroker;
 import io.hereabouts.bridge.hivemq.Interceptors;
@@ -24,6 +24,7 @@ import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.WillWriter;
 import io.hereabouts.schemas.ops.HealthCheck;
+import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Files;
@@ -52,15 +53,15 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private final Uplink uplink;
     private final Optional<GroupMember> group;
     private final HiveMqBroker broker;
-    private final ClientReports clients;
-    private final Devices devices;
+    private final EdgeRoutes routes;
+
     private volatile FieldStatus lastStatus;
 
     /** Until the sessions are restored, the journal's thread runs nothing and this one reads the journal. */
     private FieldEdge(FieldConfig config, EdgeRuntime runtime, FieldMetrics metrics) throws InterruptedException {
         this.config = config;
         this.runtime = runtime;
-        this.devices = new Devices(runtime);
+        var devices = new Devices(runtime);
         var store = new JournalStore(config.directory().resolve("journal"));
         var thread = runtime.own(new JournalThread(runtime.clientId("journal"), store));
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());
@@ -132,7 +133,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 new Interceptors.ForSubscribers(subscribing, named, router.statuses, outboxes, Optional.empty());
         EmbeddedBroker.launch(runtime, new Interceptors(runtime, broker, security, sessions, publishers, subscribers));
         runtime.start();
-        this.clients = new ClientReports(runtime.loop(), table, subscriptions, outboxes);
+        var clients = new ClientReports(runtime.loop(), sessions.directory(), subscriptions, outboxes, devices);
+        this.routes = new EdgeRoutes(runtime, security, sessions, clients, Optional.empty());
     }
 
     private void start(JournalLog log, DeliveryDispatcher dispatcher, RetainedMessages retained) {
@@ -174,9 +176,10 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         return broker.ports();
     }
 
-    /** What answers questions about its clients over HTTP. */
-    public ClientLookup clients() {
-        return new ClientLookup(clients, devices, null);
+    /** Serves its {@link #status} and the {@link EdgeRoutes} there. */
+    public void serve(OpsEndpoint endpoint) {
+        endpoint.serve("GET", FieldStatus.PATH, request -> status());
+        routes.serve(endpoint, endpoint.advertised("localhost"));
     }
 
     /** @throws IllegalStateException if the journal's thread does not answer within 5 s */

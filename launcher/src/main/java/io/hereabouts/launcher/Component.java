@@ -1,13 +1,12 @@
 package io.hereabouts.launcher;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
-import io.hereabouts.bridge.diagnostics.ClientLookup;
+import io.hereabouts.console.Console;
+import io.hereabouts.console.ConsoleConfig;
 import io.hereabouts.field.FieldConfig;
 import io.hereabouts.field.FieldEdge;
-import io.hereabouts.field.FieldStatus;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.router.Routers;
@@ -22,12 +21,14 @@ import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,7 +45,8 @@ public final class Component implements AutoCloseable {
     public enum Kind {
         ROUTER,
         RESOLVER,
-        EDGE;
+        EDGE,
+        CONSOLE;
 
         @Override
         public String toString() {
@@ -63,6 +65,7 @@ public final class Component implements AutoCloseable {
     private final List<Dependency> dependencies = new ArrayList<>();
     private final CompletableFuture<String> end = new CompletableFuture<>();
     private Map<MqttListener, Integer> mqttPorts = Map.of();
+    private Optional<URI> consoleUrl = Optional.empty();
 
     private Component(Kind kind, StackSettings settings, Consumer<String> waits)
             throws StartException, InvalidSettingsException, InterruptedException {
@@ -75,8 +78,13 @@ public final class Component implements AutoCloseable {
         if (kind == Kind.EDGE && !isField) {
             FieldConfig.requireUnused(settings);
         }
+        if (kind == Kind.CONSOLE) {
+            ConsoleConfig.of(settings, wiring.kafka(), Map.of());
+        }
         this.health = new ProcessHealth(
-                kind == Kind.RESOLVER ? List.of(WorldSource.NAME, kind.toString()) : List.of(kind.toString()));
+                kind == Kind.RESOLVER || kind == Kind.CONSOLE
+                        ? List.of(WorldSource.NAME, kind.toString())
+                        : List.of(kind.toString()));
         try {
             if (kind == Kind.EDGE) {
                 Listeners.of(settings.mqtt()).requireFree();
@@ -87,6 +95,7 @@ public final class Component implements AutoCloseable {
             } else {
                 fieldEdge(field);
             }
+            started.add(new OutageLog(dependencies, health));
         } catch (InterruptedException e) {
             close();
             throw e;
@@ -122,6 +131,11 @@ public final class Component implements AutoCloseable {
         return end.minimalCompletionStage();
     }
 
+    /** Where browsers reach it, if it is a console. */
+    public Optional<URI> consoleUrl() {
+        return consoleUrl;
+    }
+
     /** The port for metrics and health. */
     public int httpPort() {
         return endpoint.port();
@@ -141,19 +155,17 @@ public final class Component implements AutoCloseable {
             case ROUTER -> router(wiring);
             case RESOLVER -> resolver(wiring);
             case EDGE -> edge(wiring);
+            case CONSOLE -> console(wiring);
         }
         dependencies.add(
                 started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages")).dependency());
-        started.add(new OutageLog(dependencies, health));
     }
 
-    /** It waits for nothing, and logs its outages itself. */
+    /** It waits for nothing, and logs the outages of its uplink itself. */
     private void fieldEdge(FieldConfig config) throws InterruptedException {
         FieldEdge edge = started.add(FieldEdge.launch(config, endpoint.metrics(), Clock.systemUTC()));
         health.watch(kind.toString(), edge);
-        endpoint.lookUp(ClientLookup.PATH, edge.clients());
-        ObjectMapper json = new ObjectMapper();
-        endpoint.serve(FieldStatus.PATH, () -> json.valueToTree(edge.status()));
+        edge.serve(endpoint);
         mqttPorts = edge.ports();
     }
 
@@ -163,10 +175,21 @@ public final class Component implements AutoCloseable {
         router.awaitRunning(startTimeout());
     }
 
-    private void resolver(Wiring wiring) throws Exception {
+    private WorldSource watchedWorld(Wiring wiring) throws Exception {
         WorldSource world = started.add(world(wiring));
         health.watch(WorldSource.NAME, world);
         dependencies.addAll(world.dependencies());
+        return world;
+    }
+
+    private void console(Wiring wiring) throws Exception {
+        Console console = started.add(watchedWorld(wiring).launchConsole(wiring, Map.of(), endpoint.metrics()));
+        health.watch(kind.toString(), console);
+        consoleUrl = Optional.of(console.url());
+    }
+
+    private void resolver(Wiring wiring) throws Exception {
+        WorldSource world = watchedWorld(wiring);
         Resolver resolver = started.add(world.launchResolver(wiring.resolver(), endpoint.metrics()));
         health.watch(kind.toString(), resolver);
         if (!resolver.awaitReady(startTimeout())) {
@@ -179,7 +202,7 @@ public final class Component implements AutoCloseable {
     private void edge(Wiring wiring) throws Exception {
         Edge edge = started.add(Edge.launch(wiring.edge(EdgeConfig.id(settings, settings.data())), endpoint.metrics()));
         health.watch(kind.toString(), edge);
-        endpoint.lookUp(ClientLookup.PATH, edge.clients(settings.router().edgeTimeout()));
+        edge.serve(endpoint);
         mqttPorts = edge.ports();
         var unused = edge.end().thenAccept(end::complete);
     }

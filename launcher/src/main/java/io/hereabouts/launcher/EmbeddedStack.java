@@ -3,7 +3,7 @@ package io.hereabouts.launcher;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
-import io.hereabouts.bridge.diagnostics.ClientLookup;
+import io.hereabouts.console.Console;
 import io.hereabouts.field.FieldConfig;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.Resolver;
@@ -13,6 +13,7 @@ import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.schemas.ops.Dependency;
+import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.OutageLog;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
@@ -41,6 +42,7 @@ public final class EmbeddedStack implements AutoCloseable {
 
     private final Started started = new Started();
     private final Wiring wiring;
+    private final WorldSource world;
     private final Edge edge;
 
     private EmbeddedStack(
@@ -65,7 +67,7 @@ public final class EmbeddedStack implements AutoCloseable {
                 step("import", () -> write(entities, settings));
             }
             progress.accept("loading the world model");
-            WorldSource world =
+            this.world =
                     started.add(step("world model", () -> WorldSource.open(settings, wiring, metrics, START_TIMEOUT)));
             health.watch(WorldSource.NAME, world);
             progress.accept("starting the resolver and the router");
@@ -132,6 +134,11 @@ public final class EmbeddedStack implements AutoCloseable {
         return new ProcessHealth(List.of(WorldSource.NAME, "resolver", "router", "edge"));
     }
 
+    /** Starts the console on this stack's world and edge. It is closed with the stack. */
+    public Console startConsole(MeterRegistry metrics) throws StartException {
+        return started.add(step("console", () -> world.launchConsole(wiring, edge.ports(), metrics)));
+    }
+
     /** The ports on which MQTT clients connect, by listener. */
     public Map<MqttListener, Integer> mqttPorts() {
         return edge.ports();
@@ -147,9 +154,9 @@ public final class EmbeddedStack implements AutoCloseable {
         return wiring.kafka().bootstrapServers();
     }
 
-    /** What the edge knows of its clients. */
-    public ClientLookup clients() {
-        return edge.clients(wiring.router().edgeTimeout());
+    /** See {@link Edge#serve}. */
+    public void serve(OpsEndpoint endpoint) {
+        edge.serve(endpoint);
     }
 
     /** What the features were configured with. */

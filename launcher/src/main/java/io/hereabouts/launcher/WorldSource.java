@@ -1,7 +1,10 @@
 package io.hereabouts.launcher;
 
+import io.hereabouts.console.Console;
+import io.hereabouts.console.ConsoleConfig;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
+import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.resolver.world.feed.EntitiesFeed;
@@ -10,11 +13,14 @@ import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.schemas.ops.Dependency;
 import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -24,6 +30,8 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
 
     /** Its name where health is shown. */
     static final String NAME = "world";
+
+    private static final Duration READ_BACK_TIMEOUT = Duration.ofSeconds(10);
 
     private final Started started = new Started();
     private final WorldModel world;
@@ -75,6 +83,32 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
     /** Starts a resolver on this world; it has to be closed first. */
     Resolver launchResolver(ResolverConfig config, MeterRegistry metrics) throws InterruptedException {
         return Resolver.launch(config, world, feed, metrics);
+    }
+
+    /**
+     * Starts a console on this world; it has to be closed first.
+     *
+     * @param mqttPorts of the edge in this process; empty if there is none
+     */
+    Console launchConsole(Wiring wiring, Map<StackSettings.MqttListener, Integer> mqttPorts, MeterRegistry metrics)
+            throws IOException, InvalidSettingsException {
+        return Console.launch(
+                ConsoleConfig.of(wiring.settings(), wiring.kafka(), mqttPorts),
+                world,
+                changes -> write(wiring, changes),
+                metrics);
+    }
+
+    /** By a writer of its own: one that stayed open would be fenced by the next import. */
+    private void write(Wiring wiring, ChangeSet changes) throws WorldUnavailableException, InterruptedException {
+        try (WorldTarget target = WorldTarget.open(wiring.settings(), wiring)) {
+            target.apply(changes);
+            target.finish();
+        }
+        if (feed.isPresent() && !feed.get().awaitApplied(feed.get().committedEnd(), READ_BACK_TIMEOUT)) {
+            throw new WorldUnavailableException(
+                    "the change is committed, but not yet read back from Kafka", new TimeoutException());
+        }
     }
 
     /** What it needs besides Kafka. */

@@ -70,7 +70,7 @@ class ExplanationIT {
                 false,
                 0,
                 null);
-        EdgeLease lease = new EdgeLease("host", topics.deliveries(EDGE), 1, WRONG_CLOCK, 1, "run");
+        EdgeLease lease = new EdgeLease("host", topics.deliveries(EDGE), 1, WRONG_CLOCK, 1, "run", "");
         try (TopicAdmin admin = new TopicAdmin(kafka, topics);
                 KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {
             admin.create(topics.fixed());

@@ -85,7 +85,7 @@ class GeofenceIT {
 
     @BeforeAll
     void startStack() throws Exception {
-        stack = new TwoEdges(directory);
+        stack = new TwoEdges(directory, Duration.ofHours(1));
     }
 
     @AfterAll

@@ -13,18 +13,21 @@ import io.hereabouts.field.FieldEdge;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.ops.OpsAddress;
+import io.hereabouts.schemas.ops.OpsEndpoint;
+import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.ParentProcess;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -236,11 +239,13 @@ class NamedSubscriptionIT {
         publish("follow", "3", FRANKFURT);
         publish("end", "", FRANKFURT);
         awaitReceived(client, "end=");
-        assertThat(open.clients(Duration.ofMinutes(1))
-                        .of("following", Map.of("topic", "follow", "entity", TwoEdges.neighbor()))
-                        .orElseThrow()
-                        .toString())
-                .contains(IN + "changing/follow, suspended");
+        try (OpsEndpoint endpoint = OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of()))) {
+            open.serve(endpoint);
+            assertThat(new Http(endpoint.port())
+                            .get("/clients?id=following&topic=follow")
+                            .body())
+                    .contains(IN + "changing/follow, suspended");
+        }
 
         define("changing", IN_ZONES);
         awaitServed(open, "following", each -> !each.isSuspended());

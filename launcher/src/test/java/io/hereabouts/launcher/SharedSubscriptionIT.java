@@ -175,6 +175,9 @@ class SharedSubscriptionIT {
                 CompletableFuture.supplyAsync(() -> member(stack.east, "over-taken", 3_600));
         publish("over", 120);
         GroupMember second = here.join();
+        publish("over", 60);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> !second.numbers("shared").isEmpty());
         CompletableFuture<GroupMember> there = CompletableFuture.supplyAsync(() ->
                 member(stack.west, "over-taken", 0).subscribe("$share/g/over", 1, GroupMember.ELSEWHERE, "shared"));
         publish("over", 120);

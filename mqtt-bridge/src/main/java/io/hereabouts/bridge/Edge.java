@@ -1,5 +1,6 @@
 package io.hereabouts.bridge;
 
+import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.cluster.ClusterMember;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryConsumer;
@@ -9,10 +10,8 @@ import io.hereabouts.bridge.delivery.KafkaDeliveryLog;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
-import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.bridge.diagnostics.ClientReport;
 import io.hereabouts.bridge.diagnostics.ClientReports;
-import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.bridge.hivemq.HiveMqBroker;
 import io.hereabouts.bridge.hivemq.Interceptors;
 import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
@@ -35,10 +34,10 @@ import io.hereabouts.bridge.subscription.SubscriptionStore;
 import io.hereabouts.bridge.will.WillWriter;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.ops.HealthCheck;
+import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,15 +59,16 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
     private final HiveMqBroker broker;
     private final ClientReports clients;
-    private final Devices devices;
+    private final EdgeRoutes routes;
+    private final ClusterMember member;
 
     /** Constructs the features, each after those that it needs. Each registers itself with the runtime. */
     private Edge(EdgeRuntime runtime, Host host) throws InterruptedException {
         EdgeConfig config = runtime.config();
-        this.devices = new Devices(runtime);
+        var devices = new Devices(runtime);
         Generations initial = ClusterMember.checkTopics(config);
         EdgeProducers producers = EdgeProducers.open(runtime, initial);
-        ClusterMember member = ClusterMember.join(runtime, producers, initial);
+        this.member = ClusterMember.join(runtime, producers, initial);
 
         var sessionTopic = new SessionTopic(runtime);
 
@@ -126,7 +126,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
         this.runtime = runtime;
         this.broker = broker;
-        this.clients = new ClientReports(runtime.loop(), table, subscriptions, outboxes);
+        this.clients = new ClientReports(runtime.loop(), sessions.directory(), subscriptions, outboxes, devices);
+        this.routes = new EdgeRoutes(runtime, security, sessions, clients, Optional.of(fieldEdges));
     }
 
     /**
@@ -186,16 +187,12 @@ public final class Edge implements AutoCloseable, HealthCheck {
         return clients.of(client);
     }
 
-    /**
-     * What answers questions about its clients over HTTP.
-     *
-     * @param edgeTimeout after how long without a heartbeat routers consider an edge dead
-     */
-    public ClientLookup clients(Duration edgeTimeout) {
-        return new ClientLookup(
-                clients,
-                devices,
-                new Explanation.Stack(runtime.config().kafka(), runtime.config().topics(), edgeTimeout));
+    /** Serves the {@link EdgeRoutes} there, and publishes the address in the edge's lease. */
+    public void serve(OpsEndpoint endpoint) {
+        String kafkaHost = runtime.config().kafka().bootstrapServers().replaceFirst(":\\d+\\s*(,.*)?$", "");
+        String address = endpoint.advertised(kafkaHost);
+        routes.serve(endpoint, address);
+        member.advertise(address);
     }
 
     /**

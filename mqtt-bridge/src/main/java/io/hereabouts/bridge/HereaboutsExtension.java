@@ -7,7 +7,6 @@ import com.hivemq.extension.sdk.api.parameter.ExtensionStartOutput;
 import com.hivemq.extension.sdk.api.parameter.ExtensionStopInput;
 import com.hivemq.extension.sdk.api.parameter.ExtensionStopOutput;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
 import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicWait;
@@ -92,7 +91,7 @@ public final class HereaboutsExtension implements ExtensionMain {
             LOG.warn("edge {} waits: {}", config.edge(), problem);
         });
         Edge entered = started.add(Edge.enter(config, settings.mqtt().allowAnonymous(), opened.metrics()));
-        opened.lookUp(ClientLookup.PATH, entered.clients(settings.router().edgeTimeout()));
+        entered.serve(opened);
         health.watch(EDGE, entered);
         KafkaPing kafka = started.add(new KafkaPing(config.kafka(), "hereabouts-outages"));
         started.add(new OutageLog(List.of(kafka.dependency()), health));

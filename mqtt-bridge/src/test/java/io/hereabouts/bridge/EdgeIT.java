@@ -204,11 +204,7 @@ class EdgeIT {
         }
     }
 
-    private static String waitingFor(Edge edge) throws Exception {
-        return edge.clients(Duration.ofSeconds(30))
-                .of("c", Map.of())
-                .orElseThrow()
-                .at("/subscriptions/0/waitingFor")
-                .asText();
+    private static String waitingFor(Edge edge) {
+        return edge.client("c").orElseThrow().subscriptions().get(0).waitingFor();
     }
 }

@@ -180,7 +180,8 @@ class RoamingIT {
 
         MqttTestClient back = resume(east, "orphan");
         await().untilAsserted(() -> assertThat(back.payloads()).isEqualTo(numbers(0, 200)));
-        assertThat(stack.count("hereabouts.edge.sessions", "event", "adopted")).isPositive();
+        assertThat(stack.count("hereabouts.edge.session.events", "event", "adopted"))
+                .isPositive();
         back.endSession();
     }
 

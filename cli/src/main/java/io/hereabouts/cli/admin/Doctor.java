@@ -1,5 +1,6 @@
 package io.hereabouts.cli.admin;
 
+import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.cli.common.Plural;
@@ -8,11 +9,13 @@ import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.expansion.LeaseHolder;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.world.postgis.PostgisStatus;
+import io.hereabouts.schemas.kafka.EdgeRegistry;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.schemas.mqtt.MqttFailures;
+import io.hereabouts.schemas.ops.HttpStatusException;
 import io.hereabouts.schemas.settings.StackSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import org.locationtech.jts.geom.Coordinate;
 
 /**
@@ -111,7 +115,26 @@ final class Doctor {
             if (!silent.isEmpty()) {
                 throw new FailedException(LeaseHolder.describe(silent));
             }
-            return Plural.of(all.size(), "edge sends", "edges send") + " heartbeats";
+            return Plural.of(all.size(), "edge sends", "edges send") + " heartbeats" + readiness(log.registry());
+        }
+    }
+
+    /** Asks each edge at the address in its lease, as the console does. */
+    private String readiness(EdgeRegistry leases) throws FailedException {
+        Edges edges = new Edges(
+                Edges.leased(leases, wiring.router().edgeTimeout()),
+                mqtt.credentials().authorization());
+        try {
+            String problems = edges.summaries().stream()
+                    .filter(edge -> edge.http() != null && !edge.reasons().isEmpty())
+                    .map(edge -> "edge " + edge.id() + " is " + EdgesCommand.state(edge))
+                    .collect(Collectors.joining("; "));
+            if (!problems.isEmpty()) {
+                throw new FailedException(problems);
+            }
+            return "";
+        } catch (HttpStatusException e) {
+            return "; readiness not checked: " + EdgeOptions.advised(e);
         }
     }
 

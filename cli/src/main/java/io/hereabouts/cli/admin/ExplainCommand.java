@@ -1,22 +1,24 @@
 package io.hereabouts.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.bridge.devices.RuleReport;
+import io.hereabouts.bridge.diagnostics.ClientInfo;
+import io.hereabouts.bridge.diagnostics.Diagnosis;
 import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.bridge.diagnostics.Explanation.Path;
 import io.hereabouts.bridge.diagnostics.Explanation.Step;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
-import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.Plural;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.ops.HttpStatusException;
 import io.hereabouts.schemas.settings.StackSettings;
-import java.net.URI;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +50,7 @@ public final class ExplainCommand implements Callable<Integer> {
             "expected --entity, --location or --geofence: other messages do not pass a router";
 
     @Mixin
-    private SettingsOptions options;
+    private EdgeOptions options;
 
     @Option(names = "--client", paramLabel = "ID", required = true, description = "client id of the subscriber")
     private String client = "";
@@ -71,12 +73,6 @@ public final class ExplainCommand implements Callable<Integer> {
     @Option(names = "--topic", paramLabel = "NAME", description = "topic name that is published to; default: any")
     private @Nullable String topic;
 
-    @Option(
-            names = "--edge-http",
-            paramLabel = "HOST:PORT",
-            description = "where the client's edge has its metrics and health; default: http.host and http.port")
-    private @Nullable String edgeHttp;
-
     @Mixin
     private Findings findings;
 
@@ -90,16 +86,11 @@ public final class ExplainCommand implements Callable<Integer> {
         Map<String, String> probe = probe();
         String to = topic;
         TopicName name = to == null ? null : InputException.checked("", () -> TopicName.parse(to));
-        StackSettings settings = options.load();
+        StackSettings settings = options.settings();
         Wiring wiring = Wiring.of(settings);
-        String host = settings.http().host();
-        String address = edgeHttp == null
-                ? (host.contains(":") ? "[" + host + "]" : host) + ":"
-                        + settings.http().port()
-                : edgeHttp;
-        URI http = InputException.checked("", () -> EdgeClientQuery.at(address));
+        Edges edges = options.find();
         Connections.kafka(settings);
-        EdgeClientQuery.Answer edge = EdgeClientQuery.fetch(http, client, probe);
+        Answer edge = ask(edges, probe);
         Optional<RuleReport> rule = edge.deviceRule();
         EntityId about = given != null
                 ? given
@@ -109,7 +100,7 @@ public final class ExplainCommand implements Callable<Integer> {
                 && geofence == null
                 && rule.map(RuleReport::location).isEmpty()) {
             throw new InputException(NOT_ROUTED + "; "
-                    + (edge.report().isNull()
+                    + (edge.report().isEmpty()
                             ? edge.text()
                             : "devices.file gives this one neither entity nor location, see 'hereabouts devices try'"));
         }
@@ -124,7 +115,7 @@ public final class ExplainCommand implements Callable<Integer> {
         Explained explained = new Explained(
                 about != null && isUnknown(about, settings, wiring),
                 paths.stream().map(path -> withChecks(path, edge.report())).toList(),
-                edge.report());
+                edge.report().orElse(null));
         return findings.report(explained, lines(explained, about, edge), explained.isDelivered());
     }
 
@@ -152,27 +143,39 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     /** Adds what the client's edge has checked. */
-    private Path withChecks(Path path, JsonNode report) {
+    private Path withChecks(Path path, Optional<Diagnosis> report) {
         List<Step> steps = new ArrayList<>(path.steps());
         if (geofence != null && !steps.contains(Explanation.AT_EDGE)) {
             steps.add(new Step(false, "only its edge knows where the client is"));
         }
-        for (JsonNode checked : report.path("checks")) {
-            if (checked.path("subscription").asText().equals(path.subscription())) {
-                List<Step> all = new ArrayList<>(path.steps());
-                all.remove(Explanation.AT_EDGE);
-                checked.path("steps")
-                        .forEach(step -> all.add(new Step(
-                                step.path("holds").asBoolean(),
-                                step.path("text").asText())));
-                return new Path(path.subscription(), all);
-            }
+        return report.flatMap(edge -> edge.complete(path)).orElseGet(() -> new Path(path.subscription(), steps));
+    }
+
+    /** @param text the report for a reader, or why there is none */
+    private record Answer(Optional<Diagnosis> report, String text) {
+
+        Optional<RuleReport> deviceRule() {
+            return report.map(Diagnosis::deviceRule);
         }
-        return new Path(path.subscription(), steps);
+    }
+
+    private Answer ask(Edges edges, Map<String, String> probe) {
+        try {
+            Diagnosis report = edges.diagnose(client, probe);
+            ClientInfo info = report.client();
+            return new Answer(
+                    Optional.of(report),
+                    "edge " + info.edge() + ": " + (info.connected() ? "connected" : "not connected") + ", "
+                            + Plural.of(info.subscriptions(), "subscription", "subscriptions") + ", "
+                            + Plural.of(info.inFlight(), "delivery", "deliveries") + " not acknowledged, "
+                            + info.queued() + " waiting, " + ClientsCommand.lastDrop(info));
+        } catch (HttpStatusException e) {
+            return new Answer(Optional.empty(), "no report from its edge: " + EdgeOptions.advised(e));
+        }
     }
 
     /** What is printed as JSON. */
-    private record Explained(boolean unknownEntity, List<Path> subscriptions, JsonNode edge) {
+    private record Explained(boolean unknownEntity, List<Path> subscriptions, @Nullable Diagnosis edge) {
 
         private boolean isDelivered() {
             return subscriptions.stream().anyMatch(Path::holds);
@@ -189,7 +192,7 @@ public final class ExplainCommand implements Callable<Integer> {
         }
     }
 
-    private List<String> lines(Explained explained, @Nullable EntityId about, EdgeClientQuery.Answer edge) {
+    private List<String> lines(Explained explained, @Nullable EntityId about, Answer edge) {
         List<String> lines =
                 new ArrayList<>(edge.deviceRule().map(RuleReport::lines).orElse(List.of()));
         if (explained.unknownEntity()) {

@@ -1,13 +1,12 @@
 package io.hereabouts.cli.admin;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.hereabouts.bridge.admin.EdgeClient;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.field.FieldStatus;
+import io.hereabouts.schemas.ops.HttpStatusException;
 import io.hereabouts.schemas.settings.StackSettings;
-import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,13 +18,11 @@ final class FieldDoctor {
     private FieldDoctor() {}
 
     /** The status of the field edge at the settings' endpoint for metrics and health; empty if none answers there. */
-    static Optional<FieldStatus> fetch(StackSettings settings) throws InterruptedException {
+    static Optional<FieldStatus> fetch(StackSettings settings) {
         try {
-            HttpResponse<String> answer = EdgeClientQuery.get(url(settings));
-            return answer.statusCode() == HttpURLConnection.HTTP_OK
-                    ? Optional.of(new ObjectMapper().readValue(answer.body(), FieldStatus.class))
-                    : Optional.empty();
-        } catch (IOException | IllegalArgumentException e) {
+            return Optional.of(EdgeClient.at(url(settings).getAuthority())
+                    .get(FieldStatus.PATH, new TypeReference<FieldStatus>() {}));
+        } catch (HttpStatusException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }

@@ -115,4 +115,8 @@ public final class MqttOptions {
                 .serverHost(host)
                 .serverPort(port()));
     }
+
+    public CredentialOptions credentials() {
+        return access.credentials;
+    }
 }

@@ -4,28 +4,16 @@ import com.hivemq.client.mqtt.MqttClientSslConfig;
 import com.hivemq.client.mqtt.MqttClientSslConfigBuilder;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import io.hereabouts.schemas.settings.PemFiles;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options for credentials and TLS; the flags are those of mosquitto_pub. */
 public final class MqttSecurityOptions {
 
-    @Option(
-            names = {"-u", "--username"},
-            paramLabel = "NAME",
-            defaultValue = "${env:HEREABOUTS_MQTT_USERNAME}",
-            description = "user name")
-    private @Nullable String username;
-
-    @Option(
-            names = {"-P", "--pw"},
-            paramLabel = "PASSWORD",
-            defaultValue = "${env:HEREABOUTS_MQTT_PASSWORD}",
-            showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
-            description = "password or token; others on this host do not see it if it is in HEREABOUTS_MQTT_PASSWORD")
-    private @Nullable String password;
+    @Mixin
+    CredentialOptions credentials = new CredentialOptions();
 
     @Option(
             names = {"--tls", "--tls-use-os-certs"},
@@ -47,17 +35,7 @@ public final class MqttSecurityOptions {
 
     /** Adds this to a client that is to be. */
     public Mqtt5ClientBuilder applyTo(Mqtt5ClientBuilder client) throws InputException {
-        Mqtt5ClientBuilder known = isEncrypted() ? client.sslConfig(encryption()) : client;
-        if (username == null && password == null) {
-            return known;
-        }
-        if (password == null) {
-            return known.simpleAuth().username(String.valueOf(username)).applySimpleAuth();
-        }
-        var auth = known.simpleAuth().password(password.getBytes(StandardCharsets.UTF_8));
-        return username == null
-                ? auth.applySimpleAuth()
-                : auth.username(username).applySimpleAuth();
+        return credentials.applyTo(isEncrypted() ? client.sslConfig(encryption()) : client);
     }
 
     private MqttClientSslConfig encryption() throws InputException {

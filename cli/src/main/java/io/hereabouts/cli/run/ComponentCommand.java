@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code router}, {@code resolver}, {@code edge}: one component as a process of its own, until SIGTERM or Ctrl-C. */
+/** One component as a process of its own, until SIGTERM or Ctrl-C. */
 public abstract class ComponentCommand implements Callable<Integer> {
 
     private final Component.Kind kind;
@@ -68,7 +68,8 @@ public abstract class ComponentCommand implements Callable<Integer> {
         String mqtt = component.mqttPorts().isEmpty()
                 ? ""
                 : ": " + ListenerText.text(settings.mqtt().host(), component.mqttPorts());
-        return kind + " ready" + mqtt + "; metrics and health on http://"
+        return kind + " ready" + mqtt
+                + component.consoleUrl().map(url -> ": " + url).orElse("") + "; metrics and health on http://"
                 + settings.http().host() + ":" + component.httpPort();
     }
 
@@ -97,6 +98,20 @@ public abstract class ComponentCommand implements Callable<Integer> {
     public static final class Resolver extends ComponentCommand {
         Resolver() {
             super(Component.Kind.RESOLVER);
+        }
+    }
+
+    /** {@code console}. */
+    @Command(
+            name = "console",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Runs the web console and the HTTP API until SIGTERM.",
+                "Set console.edge to the MQTT URL of an edge; prints its own URL when it is ready."
+            })
+    public static final class Console extends ComponentCommand {
+        Console() {
+            super(Component.Kind.CONSOLE);
         }
     }
 

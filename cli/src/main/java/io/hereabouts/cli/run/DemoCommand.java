@@ -65,6 +65,13 @@ public final class DemoCommand implements Callable<Integer> {
     private int port;
 
     @Option(
+            names = "--console-port",
+            paramLabel = "PORT",
+            defaultValue = "0",
+            description = "HTTP port of the console; default: any free one")
+    private int consolePort;
+
+    @Option(
             names = "--field",
             description = "show a field edge that loses its uplink, goes on, and catches up; for 15s by default")
     private boolean field;
@@ -103,6 +110,8 @@ public final class DemoCommand implements Callable<Integer> {
                         directory.toString(),
                         "kafka.port",
                         "0",
+                        "console.port",
+                        String.valueOf(consolePort),
                         "http.port",
                         "0",
                         "mqtt.port",
@@ -114,6 +123,8 @@ public final class DemoCommand implements Callable<Integer> {
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
                 EmbeddedStack stack =
                         EmbeddedStack.launch(settings, endpoint.metrics(), city.entities(), health, line -> {})) {
+            print("console: " + stack.startConsole(endpoint.metrics()).url());
+            stack.serve(endpoint);
             if (field) {
                 return new FieldDemo(directory.resolve("bus"), stack.mqttPort(), rate, this::print).run(limit, end);
             }

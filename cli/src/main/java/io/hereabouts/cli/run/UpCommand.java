@@ -1,8 +1,8 @@
 package io.hereabouts.cli.run;
 
-import io.hereabouts.bridge.diagnostics.ClientLookup;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.console.ConsoleConfig;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.ShutdownHook;
 import io.hereabouts.launcher.StartException;
@@ -14,7 +14,9 @@ import io.hereabouts.schemas.settings.StackSettings;
 import io.micrometer.core.instrument.Counter;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
@@ -26,8 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "up",
         mixinStandardHelpOptions = true,
-        description =
-                "Runs Kafka, resolver, router and an edge in this process, with its data in a directory, until Ctrl-C.")
+        description = "Runs Kafka, resolver, router, an edge and the console in this process, until Ctrl-C.")
 public final class UpCommand implements Callable<Integer> {
 
     @Mixin
@@ -39,7 +40,7 @@ public final class UpCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         StackSettings settings = options.load();
-        Wiring.of(settings);
+        ConsoleConfig.of(settings, Wiring.of(settings).kafka(), Map.of());
         ProcessHealth health = EmbeddedStack.health();
         PrintWriter out = spec.commandLine().getOut();
         CountDownLatch end = new CountDownLatch(1);
@@ -51,11 +52,13 @@ public final class UpCommand implements Callable<Integer> {
                         List.of(),
                         health,
                         spec.commandLine().getErr()::println)) {
-            endpoint.lookUp(ClientLookup.PATH, stack.clients());
+            stack.serve(endpoint);
+            URI console = stack.startConsole(endpoint.metrics()).url();
             out.println(ListenerText.text(settings.mqtt().host(), stack.mqttPorts()) + ", Kafka on "
                     + stack.kafkaServers() + ", metrics and health on http://"
                     + settings.http().host() + ":"
                     + endpoint.port() + ", data in " + settings.data().toAbsolutePath());
+            out.println("console: " + console);
             out.flush();
             end.await();
             health.stopping();

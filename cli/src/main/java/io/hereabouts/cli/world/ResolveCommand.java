@@ -12,12 +12,10 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.exporting.GeoJsonExport;
-import io.hereabouts.resolver.exporting.NeighborhoodPicture;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
-import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.Settings;
@@ -31,7 +29,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -62,9 +59,6 @@ public final class ResolveCommand implements Callable<Integer> {
     @Option(names = "--geojson", description = "print the entities as a GeoJSON FeatureCollection")
     private boolean geoJson;
 
-    @Option(names = "--svg", paramLabel = "FILE", description = "draw the neighborhood and what lies around it, as SVG")
-    private @Nullable Path svg;
-
     @Spec
     private CommandSpec spec;
 
@@ -77,9 +71,6 @@ public final class ResolveCommand implements Callable<Integer> {
         Wiring wiring = Wiring.of(settings);
         try (WorldSource world = Connections.world(settings, wiring)) {
             Resolution resolution = world.world().resolve(descriptor);
-            if (svg != null) {
-                draw(svg, descriptor, resolution, world.world());
-            }
             print(descriptor, resolution, world.world());
             String warning = UnknownCategory.warning(UnknownCategory.in(descriptor, resolution, world.world()));
             if (!warning.isEmpty()) {
@@ -102,16 +93,6 @@ public final class ResolveCommand implements Callable<Integer> {
             throw InputException.unreadable(file, e);
         } catch (InvalidDescriptorException e) {
             throw new InputException(file + ": " + e.getMessage());
-        }
-    }
-
-    private static void draw(Path file, NeighborhoodDescriptor descriptor, Resolution resolution, WorldModel world)
-            throws InputException, WorldUnavailableException {
-        String picture = NeighborhoodPicture.svg(descriptor, resolution, world);
-        try {
-            Files.writeString(file, picture);
-        } catch (IOException e) {
-            throw InputException.unwritable("--svg " + file, e);
         }
     }
 

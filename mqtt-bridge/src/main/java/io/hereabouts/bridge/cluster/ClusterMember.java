@@ -122,6 +122,11 @@ public final class ClusterMember {
         return GenerationChange.follow(runtime, lease, known, writer, subscriptions);
     }
 
+    /** Publishes the {@code host:port} of the edge's HTTP endpoint in its lease. For any thread. */
+    public void advertise(String http) {
+        runtime.loop().execute(() -> lease.advertise(http));
+    }
+
     /** Whether Kafka had no lease of this id: the edge has never run, had no sessions, or was removed. */
     public boolean isNew() {
         return isNew;

@@ -25,6 +25,7 @@ final class Lease {
     private final Clock clock;
     private final String host = hostName();
     private final String run;
+    private String http = "";
     private int generation;
     private int ready;
     private @Nullable Long renewedAt;
@@ -53,7 +54,7 @@ final class Lease {
     }
 
     private byte[] record(long now) {
-        return Framing.encode(new EdgeLease(host, deliveriesTopic, generation, now, ready, run));
+        return Framing.encode(new EdgeLease(host, deliveriesTopic, generation, now, ready, run, http));
     }
 
     /** Renews the lease, unless it is lost or was given up. */
@@ -76,6 +77,12 @@ final class Lease {
             generation = newGeneration;
             renew();
         }
+    }
+
+    /** The edge answers HTTP requests at this {@code host:port}. */
+    public void advertise(String address) {
+        http = address;
+        renew();
     }
 
     /** All interests of the edge are active in this generation. */

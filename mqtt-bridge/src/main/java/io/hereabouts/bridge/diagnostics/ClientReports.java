@@ -1,26 +1,48 @@
 package io.hereabouts.bridge.diagnostics;
 
 import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.devices.DeviceMessage;
+import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Futures;
-import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.session.SessionDirectory;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.model.topic.TopicName;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Reports what an edge knows of its clients. Thread-safe. */
+/**
+ * Reports what an edge knows of its clients. Lists are searched on the caller's thread, and the edge's thread is asked
+ * about {@value #SLICE} clients at a time. Thread-safe.
+ */
 public final class ClientReports {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    private static final int SLICE = 100;
+
     private final EdgeLoop loop;
-    private final SessionTable sessions;
+    private final Devices devices;
+    private final SessionDirectory sessions;
     private final Subscriptions subscriptions;
     private final Outboxes outboxes;
 
-    public ClientReports(EdgeLoop loop, SessionTable sessions, Subscriptions subscriptions, Outboxes outboxes) {
+    public ClientReports(
+            EdgeLoop loop, SessionDirectory sessions, Subscriptions subscriptions, Outboxes outboxes, Devices devices) {
+        this.devices = devices;
         this.loop = loop;
         this.sessions = sessions;
         this.subscriptions = subscriptions;
@@ -36,8 +58,97 @@ public final class ClientReports {
         return Futures.await(loop.submit(() -> report(client)), TIMEOUT, "look up a client");
     }
 
+    /** The clients whose id, user or address contains the text in any case, by id. */
+    public Paging.Page<ClientInfo> list(String search, Paging paging) {
+        String text = search.toLowerCase(Locale.ROOT);
+        Predicate<String> matches =
+                value -> text.isEmpty() || value.toLowerCase(Locale.ROOT).contains(text);
+        List<SessionDirectory.Entry> found = sessions.all()
+                .filter(each -> matches.test(each.client())
+                        || matches.test(each.remote().user())
+                        || matches.test(each.remote().address()))
+                .toList();
+        return new Paging.Page<>(found.size(), inSlices(paging.of(found), this::info));
+    }
+
+    /** The subscriptions of one client, or of all for null, by client id. */
+    public Paging.Page<SubscriptionInfo> subscriptions(@Nullable String client, Paging paging) {
+        List<String> clients = client == null
+                ? sessions.all().map(SessionDirectory.Entry::client).toList()
+                : List.of(client);
+        List<Integer> counts = inSlices(clients, subscriptions.table()::countOf);
+        List<SubscriptionInfo> items = new ArrayList<>();
+        int total = 0;
+        for (int i = 0; i < clients.size(); i++) {
+            Paging part = paging.within(total, counts.get(i));
+            total += counts.get(i);
+            if (part.limit() > 0) {
+                of(clients.get(i)).ifPresent(report -> part.of(report.subscriptions())
+                        .forEach(served -> items.add(SubscriptionInfo.of(served))));
+            }
+        }
+        return new Paging.Page<>(total, items);
+    }
+
+    /**
+     * Reports on a client, and checks a publication against its subscriptions.
+     *
+     * @param publication any of {@code topic}, {@code entity}, {@code location}, {@code geofence} and {@code payload};
+     *     empty for no checks
+     * @throws IllegalArgumentException naming the one that is wrong
+     */
+    public Diagnosis diagnose(SessionDirectory.Entry session, Map<String, String> publication) {
+        ByteBuffer payload = StandardCharsets.UTF_8.encode(publication.getOrDefault("payload", ""));
+        Optional<RuleReport> rule = Optional.ofNullable(publication.get("topic"))
+                .map(TopicName::parse)
+                .map(topic -> RuleReport.of(devices.current(), new DeviceMessage(topic.value(), payload, "", "")))
+                .filter(report -> report.rule() != null);
+        Map<String, String> all = new HashMap<>(publication);
+        rule.map(RuleReport::entity).ifPresent(entity -> all.putIfAbsent("entity", entity));
+        rule.map(RuleReport::location).ifPresent(location -> all.putIfAbsent("location", location));
+        return new Diagnosis(
+                inSlices(List.of(session), this::info).get(0),
+                rule.orElse(null),
+                all.isEmpty() ? List.of() : check(session.client(), Probe.of(all)));
+    }
+
+    private <T, R> List<R> inSlices(List<T> all, Function<T, R> onLoop) {
+        List<R> results = new ArrayList<>();
+        for (int from = 0; from < all.size(); from += SLICE) {
+            List<T> slice = all.subList(from, Math.min(all.size(), from + SLICE));
+            results.addAll(
+                    Futures.await(loop.submit(() -> slice.stream().map(onLoop).toList()), TIMEOUT, "list clients"));
+        }
+        return results;
+    }
+
+    private ClientInfo info(SessionDirectory.Entry session) {
+        String client = session.client();
+        Outboxes.Backlog backlog = outboxes.backlog(client);
+        return new ClientInfo(
+                client,
+                subscriptions.edge().value(),
+                known(session.remote().user()),
+                session.connected(),
+                known(session.remote().address()),
+                known(session.remote().protocol()),
+                subscriptions.table().countOf(client),
+                backlog.inFlight(),
+                backlog.waiting(),
+                outboxes.lastDrop(client)
+                        .map(drop -> new ClientInfo.Drop(
+                                drop.reason().tag(),
+                                drop.qos(),
+                                Instant.ofEpochMilli(drop.at()).toString()))
+                        .orElse(null));
+    }
+
+    private static @Nullable String known(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
     /** The checks of a publication for each of the client's subscriptions, named as {@link Explanation} does. */
-    List<Explanation.Path> check(String client, Probe probe) {
+    private List<Explanation.Path> check(String client, Probe probe) {
         return Futures.await(
                 loop.submit(() -> subscriptions.table().ofClient(client).stream()
                         .filter(Subscription::isRouted)
@@ -56,7 +167,8 @@ public final class ClientReports {
         List<ClientReport.Served> served = subscriptions.table().ofClient(client).stream()
                 .map(s -> new ClientReport.Served(s, subscriptions.waitingFor(s)))
                 .toList();
-        boolean connected = sessions.isConnected(client);
+        boolean connected =
+                sessions.find(client).filter(SessionDirectory.Entry::connected).isPresent();
         return served.isEmpty() && !connected
                 ? Optional.empty()
                 : Optional.of(new ClientReport(

@@ -331,7 +331,7 @@ public final class Explanation {
         }
     }
 
-    /** Keeps the latest record of some keys only: an edge lacks the memory for all that a large system holds. */
+    /** Keeps the latest record of some keys only: the caller may lack the memory for all that a large system holds. */
     private static Consumer<ConsumerRecord<byte[], byte[]>> latest(
             Map<String, ConsumerRecord<byte[], byte[]>> into, Predicate<byte[]> wanted) {
         return record -> {

@@ -21,6 +21,7 @@ final class Connection {
     final long maxPacketBytes;
     final boolean cleanStart;
     final boolean isMqtt3;
+    final String protocol;
 
     /** Whether HiveMQ has a will for it that is published only after a delay. */
     final boolean hasDelayedPlainWill;
@@ -53,6 +54,11 @@ final class Connection {
         this.keepAliveSeconds = connect.getKeepAlive();
         this.maxPacketBytes = connect.getMaximumPacketSize();
         this.isMqtt3 = connect.getMqttVersion() != MqttVersion.V_5;
+        this.protocol = switch (connect.getMqttVersion()) {
+            case V_3_1 -> "3.1";
+            case V_3_1_1 -> "3.1.1";
+            case V_5 -> "5.0";
+        };
         this.cleanStart = connect.getCleanStart();
         this.hasDelayedPlainWill = connect.getWillPublish()
                 .filter(plain -> plain.getWillDelay() > 0)

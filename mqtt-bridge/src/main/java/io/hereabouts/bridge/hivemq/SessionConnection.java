@@ -127,6 +127,11 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
     }
 
     @Override
+    public Remote remote() {
+        return new Remote(connection.user(), connection.address, connection.protocol);
+    }
+
+    @Override
     public long number() {
         return connection.number;
     }

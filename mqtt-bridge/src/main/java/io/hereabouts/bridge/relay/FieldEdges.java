@@ -16,7 +16,9 @@ import io.hereabouts.schemas.kafka.SessionRegistry;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +36,9 @@ public final class FieldEdges {
     private final Supplier<Generations> generations;
     private final Uploads uploads;
 
-    // of the edge's thread
-    private final Map<String, Backlog> backlogs = new HashMap<>();
+    private final Map<String, Backlog> backlogs = new ConcurrentHashMap<>();
 
-    /** Null until a field edge needs it. */
+    /** Of the edge's thread; null until a field edge needs it. */
     private @Nullable MemberReader members;
 
     public FieldEdges(
@@ -60,6 +61,11 @@ public final class FieldEdges {
         runtime.sampledGauge("hereabouts.edge.field.backlog", () -> backlogs.values().stream()
                 .mapToLong(Backlog::publications)
                 .sum());
+    }
+
+    /** How many publications wait at the field edge with this client id; empty if it has not said for 30 s. */
+    public Optional<Long> backlog(String client) {
+        return Optional.ofNullable(backlogs.get(client)).map(Backlog::publications);
     }
 
     /** The uploads of one connection. For one thread. */

@@ -14,6 +14,7 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -21,6 +22,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The edge's counters: {@code hereabouts.edge.*}. All are registered at 0, because Prometheus' {@code increase()} does
@@ -95,7 +97,7 @@ public final class EdgeMetrics {
         register("rerouted", "to", "member edge");
         register("statuses", "outcome", "sent not_sent");
         register("reconciled", "kind", "unserved stale_session withdrawn");
-        register("sessions", "event", "resumed adopted released expired");
+        register("session.events", "event", "resumed adopted released expired");
         register("retained.delivered", "qos", "0 1 2");
         register("wills", "outcome", "published dropped disconnected returned refused");
         registry.counter("hereabouts.edge.duplicates");
@@ -218,7 +220,7 @@ public final class EdgeMetrics {
 
     /** A session has come from another edge, has gone to one, or has expired. */
     public void session(String event) {
-        count("hereabouts.edge.sessions", "event", event);
+        count("hereabouts.edge.session.events", "event", event);
     }
 
     /** The security file has changed. */
@@ -253,6 +255,30 @@ public final class EdgeMetrics {
      */
     public void rerouted(String to) {
         count("hereabouts.edge.rerouted", "to", to);
+    }
+
+    /** The sum of a counter, such as {@code published}, over all its tags. */
+    public long total(String name) {
+        return (long) registry.find("hereabouts.edge." + name).counters().stream()
+                .mapToDouble(Counter::count)
+                .sum();
+    }
+
+    /** How many messages were dropped, by the reasons that have occurred. */
+    public Map<String, Long> drops() {
+        Map<String, Long> drops = new TreeMap<>();
+        registry.find("hereabouts.edge.dropped").counters().stream()
+                .filter(counter -> counter.count() > 0)
+                .forEach(counter -> drops.merge(counter.getId().getTag("reason"), (long) counter.count(), Long::sum));
+        return drops;
+    }
+
+    /** The value of a gauge, such as {@code lag}; null while it has none. */
+    public @Nullable Long value(String name, EdgeId edge) {
+        Gauge gauge = registry.find("hereabouts.edge." + name)
+                .tag("edge", edge.value())
+                .gauge();
+        return gauge == null || Double.isNaN(gauge.value()) ? null : (long) gauge.value();
     }
 
     /** Registers a value of one edge, which is read whenever somebody looks. */

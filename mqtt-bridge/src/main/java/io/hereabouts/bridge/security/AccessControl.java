@@ -86,7 +86,7 @@ public final class AccessControl implements AutoCloseable {
             }
             if (outcome instanceof AuthenticationResult.Denied denied
                     && denied.code() == ReasonCode.BAD_USER_NAME_OR_PASSWORD) {
-                failures.failed(address, clock.millis());
+                countFailure(address);
             }
             callback.accept(outcome);
         });
@@ -95,6 +95,14 @@ public final class AccessControl implements AutoCloseable {
     /** The current ACL of a client that was admitted earlier; empty if it would not be admitted any more. */
     public Optional<Acl> reauthorize(Admission admission) {
         return Authentication.authorize(file.content(), admission);
+    }
+
+    Set<Permission> permissions(Admission admission) {
+        return Authentication.permissions(file.content(), admission);
+    }
+
+    void countFailure(String address) {
+        failures.failed(address, clock.millis());
     }
 
     /** Whether a client id belongs to its user as long as the session lasts. */

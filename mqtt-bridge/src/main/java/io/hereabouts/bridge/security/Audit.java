@@ -69,7 +69,8 @@ public final class Audit {
         return before;
     }
 
-    static String quoted(String text) {
+    /** Text that a client has chosen, made safe for a line of the log. */
+    public static String quoted(String text) {
         StringBuilder quoted = new StringBuilder("\"");
         text.chars().limit(MAX_CHARACTERS).forEach(c -> {
             if (c == '"' || c == '\\') {

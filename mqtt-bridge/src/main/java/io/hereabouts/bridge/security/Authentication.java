@@ -7,6 +7,8 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Authenticates a client. A certificate takes precedence over a token, and a token over a password. Refusing an unknown
@@ -36,6 +38,14 @@ final class Authentication {
     /** The ACL that this policy gives a client that was admitted earlier; empty if it would not admit the client. */
     static Optional<Acl> authorize(Policy policy, Admission admission) {
         return roles(policy, admission).filter(policy::hasAny).map(roles -> policy.acl(admission.identity(), roles));
+    }
+
+    /** What this policy allows over HTTP to somebody who was admitted earlier. */
+    static Set<Permission> permissions(Policy policy, Admission admission) {
+        return roles(policy, admission).orElse(Set.of()).stream()
+                .flatMap(name -> Stream.ofNullable(policy.roles().get(name)))
+                .flatMap(role -> role.permissions().stream())
+                .collect(Collectors.toSet());
     }
 
     private static AuthenticationResult byCertificate(Policy policy, Credentials credentials, String name) {

@@ -8,13 +8,14 @@ import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A role of the security file, whose variables are not yet filled in for a client. Immutable.
  *
  * @param relays whether its clients may be field edges
  */
-record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe, boolean relays) {
+record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe, boolean relays, Set<Permission> permissions) {
 
     /**
      * @param anything whether it covers all publications; if not and the lists are empty, it covers those without an
@@ -77,6 +78,7 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe, boolean 
     Role {
         publish = List.copyOf(publish);
         subscribe = List.copyOf(subscribe);
+        permissions = Set.copyOf(permissions);
     }
 
     List<Acl.Publish> publishing(Identity identity) {

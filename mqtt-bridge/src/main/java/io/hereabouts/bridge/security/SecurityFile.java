@@ -136,8 +136,9 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
             grant.done();
         }
         boolean relays = written.flag("relays");
+        Set<Permission> permissions = Set.copyOf(written.allParsed("permissions", Permission::parse));
         written.done();
-        return new Role(publish, subscribe, relays);
+        return new Role(publish, subscribe, relays, permissions);
     }
 
     private static List<Template> topics(Yaml grant) {

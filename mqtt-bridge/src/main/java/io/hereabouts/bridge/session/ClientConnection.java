@@ -31,7 +31,17 @@ public interface ClientConnection extends Link {
      */
     record Identity(@Nullable String user, String aclDigest) {}
 
+    /**
+     * The other end, for operators. What is not known is empty.
+     *
+     * @param user proved only if there is a security file
+     * @param protocol the MQTT version: 3.1, 3.1.1 or 5.0
+     */
+    record Remote(String user, String address, String protocol) {}
+
     Request request();
+
+    Remote remote();
 
     /** Unique in this run of the edge. */
     long number();
@@ -47,7 +57,7 @@ public interface ClientConnection extends Link {
     void refuse(String tag, ReasonCode code, String reason);
 
     /**
-     * Ends the connection and the broker's session, because another edge has the client id.
+     * Ends the connection and the broker's session, because another edge has the client id or an operator says so.
      *
      * @param resumed whether the session goes on there, so that a delayed will must not be published
      */

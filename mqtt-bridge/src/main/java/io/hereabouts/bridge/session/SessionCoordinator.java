@@ -8,6 +8,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.SessionRegistry;
 import io.hereabouts.schemas.kafka.StoredClaim;
+import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -46,6 +47,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     private final EdgeContext edge;
     private final Sessions.Features features;
     private final BooleanSupplier kafkaDown;
+    private final Broker broker;
     private final Connects connects;
     private final Adoption adoption;
     private final Deque<Waiter> waiters = new ArrayDeque<>();
@@ -66,6 +68,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
                 new SessionEncoder(features.subscriptions().table(), features.deliveries(), wills, edge.registry());
         this.edge = edge;
         this.features = features;
+        this.broker = broker;
         this.kafkaDown = kafkaDown;
         this.writer = new SessionWriter(edge, log, encoder, features.deliveries(), features.shared(), this);
         this.states = new SessionStates(edge, features, wills, writer);
@@ -176,6 +179,28 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         if (own != null && own.session != null && connection.equals(own.session.connection)) {
             states.detach(own, own.session, normal, expirySeconds);
         }
+    }
+
+    /** See {@link Sessions#disconnect}. */
+    boolean disconnect(String client, boolean endsSession) {
+        OwnClaim own = claims.get(client);
+        if (own == null || own.session == null || own.phase == OwnClaim.Phase.RELEASING) {
+            return false;
+        }
+        ClientConnection connection = own.session.connection;
+        if (endsSession) {
+            if (connection != null) {
+                connection.takenOver(ReasonCode.ADMINISTRATIVE_ACTION, "an operator has ended the session", false);
+                close(connection, false, 0);
+            }
+            states.end(own);
+            broker.endSession(client, false)
+                    .thenAccept(messages -> edge.metrics().dropped(DropReason.SESSION_ENDED, 1, messages));
+            advance(client);
+        } else if (connection != null) {
+            connection.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, "disconnected by an operator");
+        }
+        return true;
     }
 
     private Optional<Session> session(String client) {

@@ -42,6 +42,7 @@ final class SessionStates {
 
     final Wills wills;
     final HeldInterests held;
+    final SessionDirectory directory = new SessionDirectory();
 
     private final EdgeContext edge;
     private final SessionTable table;
@@ -70,6 +71,7 @@ final class SessionStates {
         Executor whenStored = task -> edge.loop().execute(() -> writer.whenStored(own, task));
         Session session = new Session(outbox, new ReceivedPublishes(received, whenStored), aclDigest);
         own.session = session;
+        directory.opened(own.client, own.claim.getUser());
         return session;
     }
 
@@ -165,6 +167,7 @@ final class SessionStates {
             writer.changed(own);
         }
         table.connect(own.client, connection.number());
+        directory.connected(own.client, connection.remote(), sessionPresent);
         connection.accept(sessionPresent, session.received);
         session.outbox.connected(
                 connection, session.isPersistent() ? task -> writer.whenStored(own, task) : null, edge.now());
@@ -190,6 +193,7 @@ final class SessionStates {
         session.disconnectedAt = edge.now();
         session.expirySeconds = expirySeconds;
         table.disconnect(own.client);
+        directory.disconnected(own.client, normal);
         subscriptions.abortAllOf(own.client);
         session.outbox.disconnected();
         listeners.forEach(listener -> listener.offline(own.client));
@@ -230,6 +234,7 @@ final class SessionStates {
 
     private void remove(OwnClaim own) {
         own.session = null;
+        directory.removed(own.client);
         subscriptions.removeClient(own.client);
         table.locations().put(own.client, null, edge.now());
         listeners.forEach(listener -> listener.removed(own.client));

@@ -86,7 +86,8 @@ public final class Sessions {
         runtime.beforeClose(this::drain);
         runtime.checkReadiness(() -> draining ? Optional.of("it is stopping") : Optional.empty());
         Outboxes outboxes = features.deliveries().outboxes();
-        runtime.sampledGauge("hereabouts.edge.sessions.owned", sessions.claims::size);
+        runtime.gauge("hereabouts.edge.sessions", directory()::sessions);
+        runtime.gauge("hereabouts.edge.connections", directory()::connections);
         runtime.sampledGauge("hereabouts.edge.in.flight", () -> outboxes.total(Outboxes.Backlog::inFlight));
         runtime.sampledGauge("hereabouts.edge.queued", () -> outboxes.total(Outboxes.Backlog::waiting));
         runtime.sampledGauge("hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
@@ -102,6 +103,19 @@ public final class Sessions {
     /** A connection has been authenticated; it is accepted or refused later. */
     public void connect(ClientConnection connection) {
         runtime.loop().execute(() -> sessions.connect(connection));
+    }
+
+    public SessionDirectory directory() {
+        return sessions.states.directory;
+    }
+
+    /**
+     * Disconnects a client with 0x98, if it is connected; its will is due. Completes with whether its session is here.
+     *
+     * @param endsSession whether its subscriptions and queued messages are discarded
+     */
+    public CompletableFuture<Boolean> disconnect(String client, boolean endsSession) {
+        return runtime.loop().submit(() -> sessions.disconnect(client, endsSession));
     }
 
     /** The client has answered packets of its outbox. */

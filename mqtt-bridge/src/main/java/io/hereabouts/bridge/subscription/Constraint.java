@@ -3,14 +3,18 @@ package io.hereabouts.bridge.subscription;
 import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Detection;
+import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.geofence.StageArea;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.text.Decimals;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -103,6 +107,32 @@ public record Constraint(@Nullable Name id, NeighborhoodId neighborhood, String 
 
     public Optional<String> name() {
         return id == null ? Optional.empty() : Optional.of(id.value());
+    }
+
+    /** What it demands, as the user properties of a SUBSCRIBE in canonical form, without their prefix. */
+    public Map<String, String> properties() {
+        UserPropertyNames names = UserPropertyNames.DEFAULT;
+        Geofence geofence = geofence();
+        ContentFilter contentFilter = contentFilter();
+        Detection detection = detection();
+        Map<String, String> properties = new LinkedHashMap<>();
+        if (!descriptor.isEmpty()) {
+            properties.put(names.neighborhood(), descriptor);
+        }
+        if (geofence != null) {
+            properties.put(names.geofence(), GeofenceCodec.write(geofence));
+        }
+        if (contentFilter != null) {
+            properties.put(names.contentFilter(), contentFilter.expression());
+        }
+        if (detection != null) {
+            properties.put(names.detect(), detection.words());
+            properties.put(names.hysteresis(), Decimals.format(detection.hysteresis()));
+            if (detection.events().contains(Event.DWELL)) {
+                properties.put(names.dwell(), Decimals.format(detection.dwell()));
+            }
+        }
+        return properties;
     }
 
     /** Whether it has nothing but a content filter, so that messages without entity and location can match. */

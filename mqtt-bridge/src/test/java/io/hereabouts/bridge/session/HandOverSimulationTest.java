@@ -76,7 +76,7 @@ class HandOverSimulationTest {
                 .as("wills of clients that came back in time")
                 .isEmpty();
         assertThat(meters.find("hereabouts.edge.dropped").counters()).allMatch(counter -> counter.count() == 0);
-        assertThat(meters.counter("hereabouts.edge.sessions", "event", "resumed")
+        assertThat(meters.counter("hereabouts.edge.session.events", "event", "resumed")
                         .count())
                 .isPositive();
         assertNothingIsLeftBehind();

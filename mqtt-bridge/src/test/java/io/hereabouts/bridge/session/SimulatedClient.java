@@ -172,6 +172,11 @@ final class SimulatedClient {
         }
 
         @Override
+        public Remote remote() {
+            return new Remote("", "", "5.0");
+        }
+
+        @Override
         public long number() {
             return number;
         }

@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             GeofencesBenchmark.class,
             EventsBenchmark.class,
             DevicesBenchmark.class,
+            ListingBenchmark.class,
             BacklogBenchmark.class,
             FloodBenchmark.class,
             BerlinBenchmark.class,

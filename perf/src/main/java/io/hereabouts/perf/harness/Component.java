@@ -7,6 +7,10 @@ import io.hereabouts.launcher.EmbeddedKafka;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.ops.OpsAddress;
+import io.hereabouts.schemas.ops.OpsEndpoint;
+import io.hereabouts.schemas.ops.ProcessHealth;
+import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
@@ -42,8 +46,13 @@ enum Component {
     STACK {
         @Override
         Running start(List<String> arguments) throws Exception {
-            EmbeddedStack stack = EmbeddedStack.launch(settings(arguments), new SimpleMeterRegistry());
-            return new Running(stack, Map.of("kafka", stack.kafkaServers(), "mqtt", stack.mqttPort()));
+            Started started = new Started();
+            EmbeddedStack stack = started.add(EmbeddedStack.launch(settings(arguments), new SimpleMeterRegistry()));
+            OpsEndpoint http =
+                    started.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of())));
+            stack.serve(http);
+            return new Running(
+                    started, Map.of("kafka", stack.kafkaServers(), "mqtt", stack.mqttPort(), "http", http.port()));
         }
     },
 

@@ -1,4 +1,4 @@
-/** Writes the entities of a world as files that can be imported again, and draws neighborhoods. */
+/** Writes the entities of a world as files that can be imported again. */
 @NullMarked
 package io.hereabouts.resolver.exporting;
 

@@ -19,13 +19,13 @@ import org.locationtech.jts.io.WKBWriter;
  *
  * @param repaired what was wrong with it, or null if nothing was
  */
-record ValidatedGeometry(Geometry geometry, @Nullable String repaired) {
+public record ValidatedGeometry(Geometry geometry, @Nullable String repaired) {
 
     /**
      * @param repair repair what {@link GeometryFixer} can repair
      * @throws IllegalArgumentException saying what is wrong
      */
-    static ValidatedGeometry of(Geometry raw, boolean repair) {
+    public static ValidatedGeometry of(Geometry raw, boolean repair) {
         Geometry flat = Antimeridian.snapped(withoutHeights(raw));
         refuseCollections(flat);
         try {

@@ -24,12 +24,13 @@ public final class EdgeRegistry {
      * The last heartbeat of an edge.
      *
      * @param run of the process that sent it
+     * @param http {@code host:port} of its HTTP endpoint; empty while it has none
      * @param generation that it writes publications to
      * @param ready generation in which all of its interests are active
      * @param offset in {@code edges}
      * @param appendedAt milliseconds of Kafka's clock
      */
-    public record Lease(String run, String host, int generation, int ready, long offset, long appendedAt) {
+    public record Lease(String run, String host, String http, int generation, int ready, long offset, long appendedAt) {
 
         /** The time since the heartbeat; {@code now} is milliseconds since 1970, about as Kafka's. */
         public Duration age(long now) {
@@ -99,7 +100,13 @@ public final class EdgeRegistry {
         leases.put(
                 edge,
                 new Lease(
-                        lease.getRun(), lease.getHost(), lease.getGeneration(), lease.getReady(), offset, appendedAt));
+                        lease.getRun(),
+                        lease.getHost(),
+                        lease.getHttp(),
+                        lease.getGeneration(),
+                        lease.getReady(),
+                        offset,
+                        appendedAt));
         return new EdgeEvent(edge, EdgeEvent.Kind.HEARTBEAT);
     }
 

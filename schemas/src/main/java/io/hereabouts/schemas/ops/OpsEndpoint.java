@@ -1,7 +1,7 @@
 package io.hereabouts.schemas.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -12,15 +12,18 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 
 /**
  * The HTTP endpoint of a process: {@code /metrics} in Prometheus' text format, {@code /health/live} and
- * {@code /health/ready}, and the {@link Lookup}s of its components. It is opened before and closed after
+ * {@code /health/ready}, and the {@link Route}s of its components. It is opened before and closed after
  * everything else in the process, so that it answers while the process starts and while it stops. Thread-safe.
  */
 public final class OpsEndpoint implements AutoCloseable {
@@ -32,6 +35,9 @@ public final class OpsEndpoint implements AutoCloseable {
     private static final String REQUEST_TIMEOUT = "sun.net.httpserver.maxReqTime";
 
     private static final String REQUEST_TIMEOUT_SECONDS = "5";
+
+    /** Reserved for documentation (RFC 5737), so only the default route leads there. */
+    private static final String ELSEWHERE = "203.0.113.1";
 
     private final HttpServer server;
     private final ExecutorService threads;
@@ -48,6 +54,7 @@ public final class OpsEndpoint implements AutoCloseable {
         new JvmThreadMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
+        Gauge.builder("hereabouts.ready", () -> health.wasReady() ? 1 : 0).register(registry);
         AtomicInteger number = new AtomicInteger();
         this.threads = Executors.newFixedThreadPool(THREADS, task -> {
             Thread thread = new Thread(task, "hereabouts-http-" + number.incrementAndGet());
@@ -55,7 +62,8 @@ public final class OpsEndpoint implements AutoCloseable {
             return thread;
         });
         server.setExecutor(threads);
-        this.handler = new OpsHandler(registry, health);
+        this.handler = new OpsHandler(
+                registry, health, server.getAddress().getAddress().isLoopbackAddress());
         server.createContext("/", handler);
         server.start();
     }
@@ -88,18 +96,35 @@ public final class OpsEndpoint implements AutoCloseable {
         return registry;
     }
 
-    /**
-     * Makes {@code path?id=ID} answer from now on.
-     *
-     * @param path such as {@code /clients}
-     */
-    public void lookUp(String path, Lookup lookup) {
-        handler.lookUp(path, lookup);
+    /** Answers a method and path, such as {@code GET /clients}, from now on, but never to a web page. */
+    public void serve(String method, String path, Route route) {
+        handler.serve(method, path, route);
     }
 
-    /** Makes a path such as {@code /field} answer with a document from now on; the supplier has to be thread-safe. */
-    public void serve(String path, Supplier<JsonNode> document) {
-        handler.serve(path, document);
+    /**
+     * The {@code host:port} at which others reach it. For a wildcard, that is the IP address by which this machine reaches
+     * the peer, or else by its default route: the names of containers and pods are not known outside of them.
+     *
+     * @param peer a host in the network of those others
+     */
+    public String advertised(String peer) {
+        InetAddress bound = server.getAddress().getAddress();
+        InetAddress host = bound.isAnyLocalAddress()
+                ? towards(peer).or(() -> towards(ELSEWHERE)).orElseGet(InetAddress::getLoopbackAddress)
+                : bound;
+        return (host instanceof Inet6Address ? "[" + host.getHostAddress() + "]" : host.getHostAddress()) + ":"
+                + port();
+    }
+
+    /** Connecting a datagram socket looks up the route, and sends nothing. */
+    private static Optional<InetAddress> towards(String peer) {
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress(peer, 9));
+            return Optional.of(socket.getLocalAddress())
+                    .filter(local -> !local.isLoopbackAddress() && !local.isAnyLocalAddress());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     /** The port it listens on. */

@@ -1,14 +1,15 @@
 package io.hereabouts.schemas.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
-import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -16,9 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,94 +29,103 @@ final class OpsHandler implements HttpHandler {
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
     private static final String JSON = "application/json";
-    private static final String ID = "id";
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final Pattern LOCAL_OR_LITERAL = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-f:]+])(:\\d+)?");
 
     private final PrometheusMeterRegistry registry;
     private final ProcessHealth health;
-    private final Map<String, Lookup> lookups = new ConcurrentSkipListMap<>();
-    private final Map<String, Supplier<JsonNode>> documents = new ConcurrentSkipListMap<>();
+    private final boolean isLoopback;
+
+    /** By method and path, such as {@code GET /clients}. */
+    private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
 
     private record Response(int status, String type, String body) {}
 
-    OpsHandler(PrometheusMeterRegistry registry, ProcessHealth health) {
+    OpsHandler(PrometheusMeterRegistry registry, ProcessHealth health, boolean isLoopback) {
+        this.isLoopback = isLoopback;
         this.registry = registry;
         this.health = health;
     }
 
-    void lookUp(String path, Lookup lookup) {
-        lookups.put(path, lookup);
-    }
-
-    void serve(String path, Supplier<JsonNode> document) {
-        documents.put(path, document);
+    void serve(String method, String path, Route route) {
+        routes.put(method + " " + path, route);
     }
 
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             boolean head = exchange.getRequestMethod().equals("HEAD");
-            Response answer = head || exchange.getRequestMethod().equals("GET")
-                    ? answer(exchange.getRequestURI())
-                    : new Response(405, TEXT, "expected GET\n");
-            byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
+            Response answer = answer(head ? "GET" : exchange.getRequestMethod(), exchange);
+            byte[] body = head ? new byte[0] : answer.body().getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", answer.type());
+            exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
-            exchange.sendResponseHeaders(answer.status(), head ? -1 : body.length);
-            if (!head) {
+            if (answer.status() == 401) {
+                exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"hereabouts\", charset=\"UTF-8\"");
+            }
+            exchange.sendResponseHeaders(answer.status(), body.length == 0 ? -1 : body.length);
+            if (body.length > 0) {
                 exchange.getResponseBody().write(body);
             }
         }
     }
 
-    private Response answer(URI asked) {
-        String path = asked.getPath();
+    private Response answer(String method, HttpExchange exchange) {
+        String path = exchange.getRequestURI().getPath();
         try {
-            Lookup lookup = lookups.get(path);
-            if (lookup != null) {
-                return found(path, lookup, asked.getRawQuery());
+            Route route = routes.get(method + " " + path);
+            if (route != null) {
+                return answer(route, exchange);
             }
-            Supplier<JsonNode> document = documents.get(path);
-            if (document != null) {
-                return new Response(200, JSON, document.get() + "\n");
-            }
-            return switch (path) {
-                case "/metrics" -> new Response(200, PROMETHEUS, registry.scrape());
-                case "/health/live" -> json("live", health.live());
-                case "/health/ready" -> json("ready", health.ready());
+            return switch (method + " " + path) {
+                case "GET /metrics" -> new Response(200, PROMETHEUS, registry.scrape());
+                case "GET /health/live" -> json("live", health.live());
+                case "GET /health/ready" -> json("ready", health.ready());
                 default ->
                     new Response(
-                            404,
+                            method.equals("GET") ? 404 : 405,
                             TEXT,
                             "there are /metrics, /health/live, /health/ready"
-                                    + documents.keySet().stream()
+                                    + routes.keySet().stream()
                                             .map(known -> ", " + known)
-                                            .collect(Collectors.joining())
-                                    + lookups.keySet().stream()
-                                            .map(known -> ", " + known + "?id=…")
-                                            .collect(Collectors.joining())
-                                    + "\n");
+                                            .collect(Collectors.joining()) + "\n");
             };
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | JsonProcessingException e) {
             LOG.error("{} failed", path, e);
             return new Response(500, TEXT, e + "\n");
         }
     }
 
-    private static Response found(String path, Lookup lookup, @Nullable String query) {
+    private Response answer(Route route, HttpExchange exchange) throws JsonProcessingException {
+        if (isFromWebPage(exchange.getRequestHeaders())) {
+            return new Response(
+                    403, TEXT, "requests of web pages are refused: expected no Origin, and no foreign Host\n");
+        }
         try {
-            Map<String, String> parameters = query == null ? new HashMap<>() : parameters(query);
-            String id = parameters.remove(ID);
-            if (id == null) {
-                return new Response(400, TEXT, "expected " + path + "?" + ID + "=…\n");
-            }
-            return lookup.of(id, parameters)
-                    .map(json -> new Response(200, JSON, json + "\n"))
-                    .orElseGet(() -> new Response(404, TEXT, "not found\n"));
+            String query = exchange.getRequestURI().getRawQuery();
+            Object answer = route.answer(new Route.Request(
+                    query == null || query.isEmpty() ? Map.of() : parameters(query),
+                    exchange.getRequestHeaders().getFirst("Authorization"),
+                    exchange.getRemoteAddress().getAddress().getHostAddress()));
+            return answer == null
+                    ? new Response(204, TEXT, "")
+                    : new Response(200, JSON, MAPPER.writeValueAsString(answer) + "\n");
+        } catch (HttpStatusException e) {
+            return new Response(e.status(), TEXT, e.getMessage() + "\n");
         } catch (IllegalArgumentException e) {
             return new Response(400, TEXT, e.getMessage() + "\n");
         } catch (TimeoutException e) {
             return new Response(503, TEXT, e.getMessage() + "\n");
         }
+    }
+
+    /** Browsers send Origin with all but GET and HEAD. A domain name that leads to loopback is DNS rebinding. */
+    private boolean isFromWebPage(Headers headers) {
+        String host = headers.getFirst("Host");
+        return headers.containsKey("Origin")
+                || (isLoopback
+                        && host != null
+                        && !LOCAL_OR_LITERAL.matcher(host).matches());
     }
 
     private static Map<String, String> parameters(String query) {

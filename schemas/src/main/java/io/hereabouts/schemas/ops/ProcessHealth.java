@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the health checks of all components of a process. It knows the names of all components from the start, so a
- * process is not ready before the last of them is. No answer is kept. Thread-safe.
+ * process is not ready before the last of them is. Thread-safe.
  */
 public final class ProcessHealth {
 
@@ -26,6 +26,7 @@ public final class ProcessHealth {
     private final Duration timeout;
     private final Map<String, SingleFlight> components = new LinkedHashMap<>();
     private boolean stopping;
+    private volatile boolean wasReady;
 
     /** @param components all that the process consists of, in the order they are shown; none of them has started */
     public ProcessHealth(List<String> components) {
@@ -71,9 +72,16 @@ public final class ProcessHealth {
                 .map(entry -> new PendingCheck(
                         entry.getKey(), entry.getValue().check, entry.getValue().start()))
                 .toList();
-        return pending.stream()
+        List<Health> answers = pending.stream()
                 .map(q -> dead(q.component, q.check).orElseGet(() -> ready(q.component, await(q.answer, deadline))))
                 .toList();
+        wasReady = answers.stream().allMatch(answer -> answer.state() == State.READY);
+        return answers;
+    }
+
+    /** Whether all were ready at the last {@link #ready}, which {@link OutageLog} calls regularly. Answers at once. */
+    boolean wasReady() {
+        return wasReady;
     }
 
     private static Optional<Health> dead(String component, HealthCheck check) {

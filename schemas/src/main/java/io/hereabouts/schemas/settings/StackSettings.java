@@ -48,6 +48,8 @@ public interface StackSettings {
 
     Http http();
 
+    Console console();
+
     /** Where Kafka is. */
     interface Kafka {
         /** {@code host:port,…}; absent: a broker inside this process. */
@@ -437,6 +439,31 @@ public interface StackSettings {
         /** 0 for any free one. */
         @WithDefault("9400")
         int port();
+    }
+
+    /** The web console and the HTTP API. */
+    interface Console {
+        @WithDefault("127.0.0.1")
+        String host();
+
+        /** 0 for any free one. */
+        @WithDefault("8080")
+        int port();
+
+        /** Where browsers reach it, if by a host name or through a proxy. */
+        Optional<String> url();
+
+        /** {@code mqtt://host:port} or {@code mqtts://host:port}; absent: the listener that {@link Mqtt} names. */
+        Optional<String> edge();
+
+        /** The certificates that are trusted at the edge, PEM; absent: the authorities that Java trusts. */
+        Optional<Path> cafile();
+
+        /** URL of raster tiles, with <code>{z}/{x}/{y}</code>; absent: the map has no background. */
+        Optional<String> backgroundTiles();
+
+        /** The credit that their provider asks for, as plain text. */
+        Optional<String> backgroundAttribution();
     }
 
     /** Where the entities are. */

@@ -29,10 +29,10 @@ class EdgeRegistryTest {
         heartbeat(EDGE, "two", 120);
         heartbeat(OTHER, "one", 130);
 
-        assertThat(registry.lease(EDGE)).isEqualTo(new Lease("two", "host-two", 2, 3, 1, 120));
+        assertThat(registry.lease(EDGE)).isEqualTo(new Lease("two", "host-two", "h:1", 2, 3, 1, 120));
         assertThat(read(150, Keys.lease(EDGE), null)).contains(new EdgeEvent(EDGE, EdgeEvent.Kind.LEASE_DELETED));
         assertThat(registry.lease(EDGE)).isNull();
-        assertThat(registry.lease(OTHER)).isEqualTo(new Lease("one", "host-one", 2, 3, 2, 130));
+        assertThat(registry.lease(OTHER)).isEqualTo(new Lease("one", "host-one", "h:1", 2, 3, 2, 130));
         assertThat(registry.end()).isEqualTo(4);
     }
 
@@ -83,7 +83,7 @@ class EdgeRegistryTest {
         assertThat(read(
                         at,
                         Keys.lease(edge),
-                        Framing.encode(new EdgeLease("host-" + run, "d", 2, 4_102_444_800_000L, 3, run))))
+                        Framing.encode(new EdgeLease("host-" + run, "d", 2, 4_102_444_800_000L, 3, run, "h:1"))))
                 .contains(new EdgeEvent(edge, EdgeEvent.Kind.HEARTBEAT));
     }
 

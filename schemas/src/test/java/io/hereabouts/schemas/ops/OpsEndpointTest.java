@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -148,12 +149,13 @@ class OpsEndpointTest {
     }
 
     @Test
-    void shouldServeLookups() throws Exception {
+    void shouldServeRoutes() throws Exception {
         try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
             assertThat(get(endpoint, "/clients?id=a").statusCode()).isEqualTo(404);
-            endpoint.lookUp(
-                    "/clients",
-                    (id, more) -> Optional.of(id).filter("a/b&c"::equals).map(TextNode::valueOf));
+            endpoint.serve("GET", "/clients", request -> Optional.ofNullable(
+                            request.parameters().get("id"))
+                    .filter("a/b&c"::equals)
+                    .orElseThrow(() -> new HttpStatusException(404, "none")));
 
             HttpResponse<String> found = get(endpoint, "/clients?id=a%2Fb%26c");
 
@@ -162,8 +164,39 @@ class OpsEndpointTest {
             assertThat(found.body().strip()).isEqualTo("\"a/b&c\"");
             assertThat(get(endpoint, "/clients?id=other").statusCode()).isEqualTo(404);
             assertThat(get(endpoint, "/clients?id=a&id=b").statusCode()).isEqualTo(400);
-            assertThat(get(endpoint, "/clients").body()).contains("expected /clients?id=…");
-            assertThat(get(endpoint, "/").body()).contains("/clients?id=…");
+            assertThat(get(endpoint, "/").body()).contains("GET /clients");
+        }
+    }
+
+    @Test
+    void shouldRefuseRoutesToWebPages() throws Exception {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health);
+                Socket rebound = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
+            AtomicInteger calls = new AtomicInteger();
+            endpoint.serve("POST", "/count", request -> calls.incrementAndGet());
+            endpoint.serve("GET", "/count", request -> calls.get());
+            var post = request(endpoint, "/count").POST(BodyPublishers.noBody());
+
+            assertThat(send(post).statusCode()).isEqualTo(200);
+            assertThat(send(post.header("Origin", "https://example.org")).statusCode())
+                    .isEqualTo(403);
+            assertThat(calls).hasValue(1);
+            rebound.getOutputStream()
+                    .write("GET /count HTTP/1.0\r\nHost: example.org\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(rebound.getInputStream())
+                    .asString(StandardCharsets.UTF_8)
+                    .startsWith("HTTP/1.1 403");
+        }
+    }
+
+    @Test
+    void shouldAdvertiseAnAddressOfThisMachineForAWildcard() throws Exception {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(new OpsAddress("0.0.0.0", 0), health)) {
+            URI advertised = URI.create("http://" + endpoint.advertised("localhost"));
+
+            assertThat(advertised).hasPort(endpoint.port());
+            assertThat(NetworkInterface.getByInetAddress(InetAddress.getByName(advertised.getHost())))
+                    .isNotNull();
         }
     }
 

@@ -51,7 +51,7 @@ class SchemaIdsTest {
                         Map.entry(8, 3_950_848_105_858_447_488L),
                         Map.entry(9, 8_452_076_056_857_663_332L),
                         Map.entry(10, -3_388_615_102_544_473_390L),
-                        Map.entry(11, 1_861_360_933_121_446_035L),
+                        Map.entry(11, 7_812_437_865_958_776_349L),
                         Map.entry(12, -7_890_609_407_309_836_523L),
                         Map.entry(13, 3_271_901_377_975_428_930L),
                         Map.entry(14, 730_440_436_801_057_588L),
@@ -87,7 +87,7 @@ class SchemaIdsTest {
         lease.put("generation", 1);
         lease.put("heartbeat", 9L);
 
-        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", "d", 1, 9L, 1, ""));
+        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", "d", 1, 9L, 1, "", ""));
     }
 
     @Test

@@ -75,7 +75,6 @@ final class RealDescriptorsIT {
         assertThat(expected).hasSize(entities);
         assertThat((long) expected.size()).isPositive().isLessThan(candidates);
         berlin.shouldFind(expected, descriptor);
-        berlin.shouldDrawTheSame(descriptor);
     }
 
     /** What docs/guides/neighborhoods.md says of digitised data. */

@@ -1,0 +1,173 @@
+package io.hereabouts.cli.admin;
+
+import io.hereabouts.bridge.admin.Edges;
+import io.hereabouts.bridge.diagnostics.ClientInfo;
+import io.hereabouts.bridge.diagnostics.Paging;
+import io.hereabouts.bridge.diagnostics.SubscriptionInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code clients}: who has a session, on which edge? */
+@Command(
+        name = "clients",
+        mixinStandardHelpOptions = true,
+        description = "Lists, shows and disconnects the clients of all edges.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {ClientsCommand.ListAll.class, ClientsCommand.Show.class, ClientsCommand.Disconnect.class})
+public final class ClientsCommand {
+
+    private ClientsCommand() {}
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Lists the clients that have a session, connected or offline.",
+                "Exit code 1 if an edge does not answer."
+            })
+    static final class ListAll implements Callable<Integer> {
+
+        @Parameters(arity = "0..1", paramLabel = "TEXT", description = "only those with it in id, user or address")
+        private String search = "";
+
+        @Mixin
+        private EdgeOptions options;
+
+        @Mixin
+        private Findings findings;
+
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public Integer call() throws Exception {
+            return options.ask(edges -> {
+                Edges.Listing<ClientInfo> all = allPages(paging -> edges.clients(search, paging));
+                all.unreachable()
+                        .forEach((edge, why) ->
+                                spec.commandLine().getErr().println("warning: edge " + edge + " is left out: " + why));
+                return findings.report(
+                        all.items(), table(all.items()), all.unreachable().isEmpty());
+            });
+        }
+    }
+
+    @Command(name = "show", mixinStandardHelpOptions = true, description = "Shows a client and its subscriptions.")
+    static final class Show implements Callable<Integer> {
+
+        private record Shown(ClientInfo client, List<SubscriptionInfo> subscriptions) {}
+
+        @Parameters(paramLabel = "CLIENT", description = "client id")
+        private String client = "";
+
+        @Mixin
+        private EdgeOptions options;
+
+        @Mixin
+        private Findings findings;
+
+        @Override
+        public Integer call() throws Exception {
+            return options.ask(edges -> {
+                Edges own = edges.of(client);
+                ClientInfo info = own.diagnose(client, Map.of()).client();
+                Edges.Listing<SubscriptionInfo> all = allPages(paging -> own.subscriptions(client, paging));
+                Table subscriptions = new Table().row("TOPIC FILTER", "QOS", "NAME", "STATE", "USER PROPERTIES");
+                all.items()
+                        .forEach(each -> subscriptions.row(
+                                each.topicFilter(),
+                                each.qos(),
+                                each.name(),
+                                each.active() ? "active" : each.waitingFor(),
+                                each.properties().entrySet().stream()
+                                        .map(Object::toString)
+                                        .collect(Collectors.joining("; "))));
+                List<String> lines = new ArrayList<>(table(List.of(info)));
+                lines.addAll(List.of(lastDrop(info), ""));
+                lines.addAll(subscriptions.lines());
+                return findings.report(
+                        new Shown(info, all.items()), lines, all.unreachable().isEmpty());
+            });
+        }
+    }
+
+    @Command(
+            name = "disconnect",
+            mixinStandardHelpOptions = true,
+            description = "Disconnects a client with reason 0x98. Its will is published, and it may connect again.")
+    static final class Disconnect implements Callable<Integer> {
+
+        private record Done(String client, boolean endSession) {}
+
+        @Parameters(paramLabel = "CLIENT", description = "client id")
+        private String client = "";
+
+        @Option(names = "--end-session", description = "discard its subscriptions and queue, also if it is offline")
+        private boolean endSession;
+
+        @Mixin
+        private EdgeOptions options;
+
+        @Mixin
+        private Findings findings;
+
+        @Override
+        public Integer call() throws Exception {
+            return options.ask(edges -> {
+                if (endSession) {
+                    edges.endSession(client);
+                } else {
+                    edges.disconnect(client);
+                }
+                return findings.report(
+                        new Done(client, endSession),
+                        List.of((endSession ? "ended the session of " : "disconnected ") + client),
+                        true);
+            });
+        }
+    }
+
+    static String lastDrop(ClientInfo client) {
+        ClientInfo.Drop drop = client.lastDrop();
+        return "last dropped: " + (drop == null ? "none" : drop.reason() + ", QoS " + drop.qos() + ", at " + drop.at());
+    }
+
+    private static List<String> table(List<ClientInfo> clients) {
+        Table table = new Table()
+                .row("CLIENT", "EDGE", "STATE", "USER", "ADDRESS", "MQTT", "SUBSCRIPTIONS", "IN FLIGHT", "QUEUED");
+        clients.forEach(each -> table.row(
+                each.id(),
+                each.edge(),
+                each.connected() ? "connected" : "offline",
+                each.user(),
+                each.address(),
+                each.protocol(),
+                each.subscriptions(),
+                each.inFlight(),
+                each.queued()));
+        return table.lines();
+    }
+
+    private static <T> Edges.Listing<T> allPages(Function<Paging, Edges.Listing<T>> pages) {
+        List<T> items = new ArrayList<>();
+        Map<String, String> unreachable = new TreeMap<>();
+        Edges.Listing<T> page;
+        do {
+            page = pages.apply(new Paging(items.size(), Paging.MAX_LIMIT));
+            items.addAll(page.items());
+            unreachable.putAll(page.unreachable());
+        } while (!page.items().isEmpty() && items.size() < page.total());
+        return new Edges.Listing<>(items.size(), items, unreachable);
+    }
+}

@@ -1,0 +1,69 @@
+package io.hereabouts.cli.admin;
+
+import io.hereabouts.bridge.admin.EdgeClient;
+import io.hereabouts.bridge.admin.Edges;
+import io.hereabouts.cli.common.Connections;
+import io.hereabouts.cli.common.CredentialOptions;
+import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.launcher.Wiring;
+import io.hereabouts.schemas.kafka.EdgesLog;
+import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.schemas.settings.InvalidSettingsException;
+import io.hereabouts.schemas.settings.StackSettings;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Which edges a command asks, and as whom. */
+final class EdgeOptions {
+
+    @Mixin
+    private SettingsOptions options;
+
+    @Mixin
+    private CredentialOptions credentials;
+
+    @Option(
+            names = "--edge-http",
+            paramLabel = "HOST:PORT",
+            description = "ask only the edge or field edge there; default: all that have a lease in Kafka")
+    private @Nullable String address;
+
+    StackSettings settings() throws InvalidSettingsException {
+        return options.load();
+    }
+
+    Edges find() throws InputException, InvalidSettingsException, FailedException {
+        String given = address;
+        if (given != null) {
+            return new Edges(
+                    List.of(InputException.checked("--edge-http ", () -> EdgeClient.at(given))),
+                    credentials.authorization());
+        }
+        StackSettings settings = settings();
+        Wiring wiring = Wiring.of(settings);
+        Connections.kafka(settings);
+        try (EdgesLog log = new EdgesLog(wiring.kafka(), "hereabouts-cli", wiring.topics())) {
+            log.readToEnd();
+            return new Edges(
+                    Edges.leased(log.registry(), settings.router().edgeTimeout()), credentials.authorization());
+        }
+    }
+
+    /** Runs a command's requests, and fails it with what an edge refuses. */
+    int ask(ToIntFunction<Edges> command) throws InputException, InvalidSettingsException, FailedException {
+        try {
+            return command.applyAsInt(find());
+        } catch (HttpStatusException e) {
+            throw new FailedException(advised(e));
+        }
+    }
+
+    static String advised(HttpStatusException refusal) {
+        return refusal.getMessage() + (refusal.status() == 401 ? "; give -u and -P" : "");
+    }
+}

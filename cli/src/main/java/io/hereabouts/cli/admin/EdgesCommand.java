@@ -1,0 +1,72 @@
+package io.hereabouts.cli.admin;
+
+import io.hereabouts.bridge.admin.EdgeSummary;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code edges}: which edges are there, and how are they? */
+@Command(
+        name = "edges",
+        mixinStandardHelpOptions = true,
+        description = "Shows the edges.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = EdgesCommand.ListAll.class)
+public final class EdgesCommand {
+
+    private EdgesCommand() {}
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Lists the edges, and the field edges whose uplink they are.",
+                "Exit code 1 if an edge is not ready."
+            })
+    static final class ListAll implements Callable<Integer> {
+
+        @Mixin
+        private EdgeOptions options;
+
+        @Mixin
+        private Findings findings;
+
+        @Override
+        public Integer call() throws Exception {
+            return options.ask(edges -> {
+                List<EdgeSummary> all = edges.summaries();
+                return findings.report(all, lines(all), all.stream().allMatch(edge -> edge.reasons()
+                        .isEmpty()));
+            });
+        }
+    }
+
+    static String state(EdgeSummary edge) {
+        return edge.state() + (edge.reasons().isEmpty() ? "" : ": " + String.join("; ", edge.reasons()));
+    }
+
+    private static List<String> lines(List<EdgeSummary> all) {
+        Table edges =
+                new Table().row("EDGE", "HTTP", "CONNECTIONS", "SESSIONS", "SUBSCRIPTIONS", "QUEUED", "LAG", "STATE");
+        Table field = new Table().row().row("FIELD EDGE", "UPLINK", "BACKLOG", "STATE");
+        for (EdgeSummary edge : all) {
+            edges.row(
+                    edge.id(),
+                    edge.http(),
+                    edge.connections(),
+                    edge.sessions(),
+                    edge.subscriptions(),
+                    edge.queued(),
+                    edge.lag(),
+                    state(edge));
+            edge.fieldEdges()
+                    .forEach(each -> field.row(
+                            each.id(), each.uplink(), each.backlog(), each.connected() ? "connected" : "offline"));
+        }
+        return all.stream().allMatch(edge -> edge.fieldEdges().isEmpty())
+                ? edges.lines()
+                : Stream.concat(edges.lines().stream(), field.lines().stream()).toList();
+    }
+}

@@ -1,0 +1,42 @@
+package io.hereabouts.cli.admin;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Text in aligned columns. For one thread. */
+final class Table {
+
+    private static final int MAX_PADDED = 60;
+
+    private final List<List<String>> rows = new ArrayList<>();
+
+    /** Null is shown as a dash. Clients choose much of the text, so control characters do not reach the terminal. */
+    Table row(@Nullable Object... cells) {
+        rows.add(Arrays.stream(cells)
+                .map(cell -> Objects.toString(cell, "-").replaceAll("\\p{Cc}", "?"))
+                .toList());
+        return this;
+    }
+
+    List<String> lines() {
+        Map<Integer, Integer> widths = new HashMap<>();
+        for (List<String> row : rows) {
+            for (int i = 0; i < row.size(); i++) {
+                widths.merge(i, Math.min(MAX_PADDED, row.get(i).length()) + 1, Math::max);
+            }
+        }
+        return rows.stream()
+                .map(row -> IntStream.range(0, row.size())
+                        .mapToObj(i -> String.format("%-" + widths.get(i) + "s", row.get(i)))
+                        .collect(Collectors.joining(" "))
+                        .stripTrailing())
+                .toList();
+    }
+}

@@ -1,0 +1,47 @@
+package io.hereabouts.cli.common;
+
+import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
+import io.hereabouts.bridge.security.HttpAuthenticator;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options for a user of the security file; the flags are those of mosquitto_pub. */
+public final class CredentialOptions {
+
+    @Option(
+            names = {"-u", "--username"},
+            paramLabel = "NAME",
+            defaultValue = "${env:HEREABOUTS_MQTT_USERNAME}",
+            description = "user name")
+    private @Nullable String username;
+
+    @Option(
+            names = {"-P", "--pw"},
+            paramLabel = "PASSWORD",
+            defaultValue = "${env:HEREABOUTS_MQTT_PASSWORD}",
+            showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
+            description = "password or token; others on this host do not see it if it is in HEREABOUTS_MQTT_PASSWORD")
+    private @Nullable String password;
+
+    /** The HTTP header; null without credentials. */
+    public @Nullable String authorization() {
+        return username == null && password == null
+                ? null
+                : HttpAuthenticator.basic(Objects.toString(username, ""), Objects.toString(password, ""));
+    }
+
+    Mqtt5ClientBuilder applyTo(Mqtt5ClientBuilder client) {
+        if (username == null && password == null) {
+            return client;
+        }
+        if (password == null) {
+            return client.simpleAuth().username(String.valueOf(username)).applySimpleAuth();
+        }
+        var auth = client.simpleAuth().password(password.getBytes(StandardCharsets.UTF_8));
+        return username == null
+                ? auth.applySimpleAuth()
+                : auth.username(username).applySimpleAuth();
+    }
+}

@@ -1,0 +1,56 @@
+package io.hereabouts.console;
+
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.schemas.ops.HttpStatusException;
+import io.javalin.http.HandlerType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /api/background}: passes raster tiles on, so that no request of the page leaves its origin. Thread-safe. */
+final class BackgroundApi {
+
+    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int MAX_BYTES = 4 << 20;
+
+    private final String template;
+
+    BackgroundApi(String template) {
+        this.template = template;
+    }
+
+    void addTo(Routes routes) {
+        routes.add(HandlerType.GET, "/api/background/{z}/{x}/{y}", Permission.READ_WORLD, this::send);
+    }
+
+    private @Nullable Void send(Request request) throws IOException {
+        Tile tile = Tile.of(request.http());
+        String url = template.replace("{z}", String.valueOf(tile.z()))
+                .replace("{x}", String.valueOf(tile.x()))
+                .replace("{y}", String.valueOf(tile.y()));
+        URLConnection server = URI.create(url).toURL().openConnection();
+        server.setConnectTimeout(TIMEOUT_MILLIS);
+        server.setReadTimeout(TIMEOUT_MILLIS);
+        server.setRequestProperty("User-Agent", "Hereabouts console");
+        try (InputStream in = server.getInputStream()) {
+            byte[] image = in.readNBytes(MAX_BYTES + 1);
+            String type = String.valueOf(server.getContentType());
+            // HTML, SVG or a script would run with the console's origin
+            if (image.length > MAX_BYTES || !type.matches("image/(png|jpeg|webp|avif)(;[^,]*)?")) {
+                throw new HttpStatusException(502, "console.background-tiles: expected a raster image of up to 4 MiB");
+            }
+            request.http()
+                    .status(200)
+                    .contentType(type)
+                    .header("Cache-Control", "private, max-age=604800")
+                    .result(image);
+            return null;
+        } catch (IOException e) {
+            // its message has the URL, which may have an API key
+            throw new HttpStatusException(
+                    502, "console.background-tiles: no tile: " + e.getClass().getSimpleName());
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.hereabouts.console;
+
+import io.hereabouts.bridge.security.AccessControl;
+import io.hereabouts.bridge.security.Audit;
+import io.hereabouts.bridge.security.HttpAuthenticator;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.ops.HealthCheck;
+import io.hereabouts.schemas.ops.Started;
+import io.javalin.Javalin;
+import io.javalin.config.JavalinConfig;
+import io.javalin.json.JavalinJackson;
+import io.javalin.util.JavalinException;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.jetty.http.UriCompliance;
+
+/** The HTTP server of the web console and of the API under {@code /api}. Thread-safe. */
+public final class Console implements AutoCloseable, HealthCheck {
+
+    private static final int MAX_HEADER_BYTES = 64 << 10;
+
+    private final Started started = new Started();
+    private final ConsoleConfig config;
+    private final Javalin server;
+
+    private Console(ConsoleConfig config, WorldModel world, WorldChanges changes, MeterRegistry metrics)
+            throws IOException {
+        this.config = config;
+        try {
+            Logins logins = new Logins(config, authenticator(metrics));
+            LiveClients live = new LiveClients();
+            Gauge.builder("hereabouts.console.clients", live::size).register(metrics);
+            this.server = Javalin.create(javalin -> {
+                configure(javalin, metrics);
+                javalin.routes.before(new SameOrigin(config));
+                logins.addTo(javalin.routes);
+                Routes routes = new Routes(javalin.routes, logins);
+                IndexedWorld indexed =
+                        new IndexedWorld(world, Runtime.getRuntime().maxMemory() / 3);
+                new EntitiesApi(world, indexed, changes).addTo(routes);
+                new TilesApi(indexed).addTo(routes);
+                config.backgroundTiles().ifPresent(template -> new BackgroundApi(template).addTo(routes));
+                new ResolveApi(world, indexed, config.descriptors()).addTo(routes);
+                new LiveApi(config, live, logins, indexed).addTo(routes);
+
+                started.add(new OperationsApi(config)).addTo(routes);
+                started.add(new RoutersApi(config)).addTo(routes);
+
+                StaticFiles.addTo(javalin.routes);
+            });
+            listen();
+        } catch (IOException | RuntimeException e) {
+            started.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Begins to answer. It connects to the edge only on behalf of callers.
+     *
+     * @param world to be closed after the console
+     * @throws IOException if it cannot listen, naming the settings
+     * @throws IllegalStateException with everything that is wrong with the security file
+     */
+    public static Console launch(ConsoleConfig config, WorldModel world, WorldChanges changes, MeterRegistry metrics)
+            throws IOException {
+        return new Console(config, world, changes, metrics);
+    }
+
+    /** The port it listens on. */
+    public int port() {
+        return server.port();
+    }
+
+    /** What to open in a browser; ends with a slash. */
+    public URI url() {
+        return config.url()
+                .orElseGet(() -> URI.create("http://" + ConsoleConfig.reachable(config.host()) + ":" + port()))
+                .resolve("/");
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return server.jettyServer().server().isFailed() ? Optional.of("the HTTP server has failed") : Optional.empty();
+    }
+
+    /** Ready while edges are not: that is when operators need it. */
+    @Override
+    public List<String> notReady() {
+        return List.of();
+    }
+
+    @Override
+    public void close() {
+        started.close();
+    }
+
+    private HttpAuthenticator authenticator(MeterRegistry metrics) {
+        Clock clock = Clock.systemUTC();
+        Optional<AccessControl> access = config.security()
+                .map(file -> started.add(AccessControl.open(
+                        file, new DescriptorParser(config.descriptors()), clock, result -> metrics.counter(
+                                        "hereabouts.console.security.reloads", "result", result)
+                                .increment())));
+        return new HttpAuthenticator(access, new Audit(clock));
+    }
+
+    private static void configure(JavalinConfig javalin, MeterRegistry metrics) {
+        javalin.startup.showJavalinBanner = false;
+        javalin.startup.showOldJavalinVersionWarning = false;
+        javalin.startup.startupWatcherEnabled = false;
+        javalin.jsonMapper(new JavalinJackson(Request.JSON, false));
+        javalin.jetty.modifyHttpConfiguration(http -> {
+            http.setRequestHeaderSize(MAX_HEADER_BYTES);
+            // ids may have any character, and no decoded path names a file
+            http.setUriCompliance(UriCompliance.LEGACY.with("ids", UriCompliance.Violation.SUSPICIOUS_PATH_CHARACTERS));
+        });
+        javalin.requestLogger.http((http, millis) -> metrics.counter(
+                        "hereabouts.console.requests", "status", String.valueOf(http.statusCode()))
+                .increment());
+    }
+
+    private void listen() throws IOException {
+        try {
+            server.start(config.host(), config.port());
+        } catch (JavalinException e) {
+            throw new IOException(
+                    "cannot listen on " + config.host() + ":" + config.port()
+                            + " (console.host, console.port; 0: any free port): " + e.getMessage(),
+                    e);
+        }
+        started.add(server::stop);
+    }
+}

@@ -1,0 +1,90 @@
+package io.hereabouts.console;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.resolver.importing.ValidatedGeometry;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.schemas.record.JsonProperties;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
+
+/** A GeoJSON Feature, with the foreign member {@code categories}. */
+record Feature(
+        String type,
+        @Nullable String id,
+        @Nullable Geometry geometry,
+        List<String> categories,
+        Map<String, String> properties) {
+
+    static Feature of(PhysicalEntity entity) {
+        return new Feature(
+                "Feature",
+                entity.id().value(),
+                entity.hasGeometry() ? entity.geometry() : null,
+                entity.categories().stream().map(Category::path).toList(),
+                entity.properties().sorted());
+    }
+
+    static Feature of(Geometry geometry) {
+        return new Feature("Feature", null, geometry, List.of(), Map.of());
+    }
+
+    /**
+     * The entity that a Feature describes, by the rules of an import.
+     *
+     * @throws HttpStatusException 400 unless all of it can be stored
+     */
+    static PhysicalEntity read(EntityId id, JsonNode feature) {
+        require(feature.path("type").asText().equals("Feature"), "type: expected 'Feature'");
+        require(
+                !feature.hasNonNull("id") || feature.get("id").asText().equals(id.value()),
+                "id: expected '" + id + "', as in the path");
+        require(feature.has("geometry"), "geometry: is missing; null makes a moving entity");
+        Geometry geometry = feature.get("geometry").isNull()
+                ? PhysicalEntity.NO_GEOMETRY
+                : Request.parsed(
+                                "geometry",
+                                () -> ValidatedGeometry.of(GeometryCodec.readGeoJson(feature.get("geometry")), false))
+                        .geometry();
+        // the second is where an export has them
+        JsonNode categories =
+                feature.has("categories") ? feature.get("categories") : feature.at("/properties/categories");
+        require(
+                !feature.hasNonNull("properties") || feature.get("properties").isObject(),
+                "properties: expected an object");
+        return new PhysicalEntity(id, geometry, categories(categories), properties(feature.path("properties")));
+    }
+
+    private static SortedSet<Category> categories(JsonNode list) {
+        require(
+                list.isArray() && !list.isEmpty() && list.valueStream().allMatch(JsonNode::isTextual),
+                "categories: expected a list of at least one string");
+        return Request.parsed("categories", () -> list.valueStream()
+                .map(each -> Category.of(each.asText()))
+                .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    private static EntityProperties properties(JsonNode object) {
+        Map<String, String> given = JsonProperties.texts(object);
+        EntityProperties kept = new EntityProperties(given);
+        given.forEach((name, value) -> require(
+                kept.values().containsKey(name) || value.isEmpty() || name.equals(EntityProperties.CATEGORIES),
+                "properties." + name + ": has a control character, or exceeds the limits of an entity"));
+        return kept;
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new HttpStatusException(400, otherwise);
+        }
+    }
+}

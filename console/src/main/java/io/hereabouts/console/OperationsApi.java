@@ -1,0 +1,144 @@
+package io.hereabouts.console;
+
+import static io.hereabouts.bridge.security.Permission.ADMINISTER;
+import static io.javalin.http.HandlerType.DELETE;
+import static io.javalin.http.HandlerType.GET;
+import static io.javalin.http.HandlerType.POST;
+
+import io.hereabouts.bridge.admin.EdgeClient;
+import io.hereabouts.bridge.admin.EdgeSummary;
+import io.hereabouts.bridge.admin.Edges;
+import io.hereabouts.bridge.devices.RuleReport;
+import io.hereabouts.bridge.diagnostics.Diagnosis;
+import io.hereabouts.bridge.diagnostics.Explanation;
+import io.hereabouts.bridge.diagnostics.Paging;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.kafka.EdgesLog;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.ops.HttpStatusException;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Edges, clients, subscriptions and explanations. Follows the leases, and asks edges as the caller. Thread-safe. */
+final class OperationsApi implements AutoCloseable {
+
+    private record Question(
+            @Nullable String client,
+            @Nullable String topic,
+            @Nullable String entity,
+            @Nullable String location,
+            @Nullable String payload) {}
+
+    private final Explanation.Stack stack;
+    private final TopicFollower leases;
+
+    /** An explanation reads whole Kafka topics. */
+    private final Semaphore explaining = new Semaphore(2);
+
+    private volatile List<EdgeClient> edges = List.of();
+
+    OperationsApi(ConsoleConfig config) {
+        this.stack = new Explanation.Stack(config.kafka(), config.topics(), config.edgeTimeout());
+        EdgesLog log = new EdgesLog(config.kafka(), "hereabouts-console-edges", config.topics());
+        this.leases = log.follower(() -> {
+            log.read(event -> {});
+            edges = Edges.leased(log.registry(), config.edgeTimeout());
+        });
+        leases.start();
+    }
+
+    void addTo(Routes routes) {
+        routes.add(GET, "/api/edges", ADMINISTER, request -> {
+            List<EdgeSummary> all = edges(request).summaries();
+            return Map.of(
+                    "edges",
+                    all,
+                    "fieldEdges",
+                    all.stream().flatMap(edge -> edge.fieldEdges().stream()).toList());
+        });
+        routes.add(
+                GET,
+                "/api/clients",
+                ADMINISTER,
+                request -> page("clients", edges(request).clients(request.query("q"), paging(request))));
+        routes.add(GET, "/api/subscriptions", ADMINISTER, request -> {
+            String client = request.query("client");
+            return page(
+                    "subscriptions", edges(request).subscriptions(client.isEmpty() ? null : client, paging(request)));
+        });
+        routes.add(GET, "/api/clients/{id}", ADMINISTER, request -> edges(request)
+                .diagnose(request.http().pathParam("id"), Map.of())
+                .client());
+        routes.add(POST, "/api/clients/{id}/disconnect", ADMINISTER, request -> {
+            edges(request).disconnect(request.http().pathParam("id"));
+            return null;
+        });
+        routes.add(DELETE, "/api/clients/{id}", ADMINISTER, request -> {
+            edges(request).endSession(request.http().pathParam("id"));
+            return null;
+        });
+        routes.addSelfAuthorizing(POST, "/api/explain", this::explain);
+    }
+
+    private Edges edges(Request request) {
+        return new Edges(edges, request.authorization());
+    }
+
+    private static Paging paging(Request request) {
+        return Paging.parse(request.http().queryParam("offset"), request.http().queryParam("limit"));
+    }
+
+    private static Object page(String name, Edges.Listing<?> listing) {
+        return Map.of(
+                "total", listing.total(), "unreachable", listing.unreachable().keySet(), name, listing.items());
+    }
+
+    private Object explain(Request request) throws InterruptedException {
+        if (request.caller().user().isEmpty()) {
+            request.caller().require(ADMINISTER);
+        }
+        Question asked = request.body(Question.class);
+        String client = Request.required("client", asked.client());
+        TopicName topic = Request.parsed("topic", () -> TopicName.parse(Request.required("topic", asked.topic())));
+        Map<String, String> publication = new HashMap<>(Map.of("topic", topic.value()));
+        Optional.ofNullable(asked.entity()).ifPresent(text -> publication.put("entity", text));
+        Optional.ofNullable(asked.location()).ifPresent(text -> publication.put("location", text));
+        Optional.ofNullable(asked.payload()).ifPresent(text -> publication.put("payload", text));
+        // first: the edge decides whether the caller may know of this client
+        Diagnosis diagnosis = edges(request).diagnose(client, publication);
+        if (!diagnosis.client().isOf(request.caller().user())) {
+            // that edge may lack the console's security file
+            request.caller().require(ADMINISTER);
+        }
+        EntityId entity = Optional.ofNullable(asked.entity())
+                .or(() -> Optional.ofNullable(diagnosis.deviceRule()).map(RuleReport::entity))
+                .map(id -> Request.parsed("entity", () -> EntityId.of(id)))
+                .orElse(null);
+        if (!explaining.tryAcquire()) {
+            throw new HttpStatusException(503, "other explanations are under way, try again");
+        }
+        try {
+            return Map.of(
+                    "subscriptions",
+                    Explanation.of(stack, client, entity, topic, Clock.systemUTC()).stream()
+                            .map(path -> diagnosis.complete(path).orElse(path))
+                            .toList());
+        } catch (TimeoutException e) {
+            throw new HttpStatusException(503, "Kafka: " + e.getMessage());
+        } finally {
+            explaining.release();
+        }
+    }
+
+    @Override
+    public void close() {
+        leases.close();
+    }
+}

@@ -1,0 +1,139 @@
+package io.hereabouts.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.ops.HttpStatusException;
+import io.javalin.http.Context;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
+
+/** An authenticated request. Its methods refuse bad input by an {@link HttpStatusException}. For one thread. */
+final class Request {
+
+    static final int MAX_BODY_BYTES = 2 << 20;
+
+    static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .addModule(new SimpleModule()
+                    .addSerializer(Instant.class, ToStringSerializer.instance)
+                    .addSerializer(Geometry.class, new JsonSerializer<>() {
+                        @Override
+                        public void serialize(Geometry geometry, JsonGenerator json, SerializerProvider unused)
+                                throws IOException {
+                            GeometryCodec.writeGeoJson(geometry, json);
+                        }
+                    }))
+            .build();
+
+    private final Context http;
+    private final Caller caller;
+    private final @Nullable String authorization;
+
+    Request(Context http, Caller caller, @Nullable String authorization) {
+        this.http = http;
+        this.caller = caller;
+        this.authorization = authorization;
+    }
+
+    Context http() {
+        return http;
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    /** The caller's credentials as an {@code Authorization} header, also after a login; null if there are none. */
+    @Nullable
+    String authorization() {
+        return authorization;
+    }
+
+    /** A query parameter; empty if it is absent. */
+    String query(String name) {
+        return Objects.requireNonNullElse(http.queryParam(name), "");
+    }
+
+    /** A query parameter from 0 to {@code max}. */
+    int query(String name, int otherwise, int max) {
+        return query(name).isEmpty() ? otherwise : number(name, query(name), max);
+    }
+
+    /** The body as a record. Unknown members are refused; absent ones are null, see {@link #required}. */
+    <T> T body(Class<T> type) {
+        return body(http, type);
+    }
+
+    static <T> T body(Context http, Class<T> type) {
+        try {
+            return required("body", JSON.readValue(text(http), type));
+        } catch (UnrecognizedPropertyException e) {
+            throw new HttpStatusException(
+                    400, e.getPropertyName() + ": unknown, expected one of " + e.getKnownPropertyIds());
+        } catch (JsonMappingException e) {
+            throw new HttpStatusException(
+                    400,
+                    e.getPath().isEmpty()
+                            ? "body: expected one JSON object"
+                            : e.getPath().get(0).getFieldName()
+                                    + ": is malformed or of the wrong type, see /api/openapi.json");
+        } catch (JsonProcessingException e) {
+            throw new HttpStatusException(400, "body: is not JSON: " + e.getOriginalMessage());
+        }
+    }
+
+    /** The body; the limit holds for a chunked one too. */
+    static String text(Context http) {
+        try {
+            byte[] body = http.req().getInputStream().readNBytes(MAX_BODY_BYTES + 1);
+            if (body.length > MAX_BODY_BYTES) {
+                throw new HttpStatusException(413, "body: is larger than " + MAX_BODY_BYTES + " bytes");
+            }
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
+        } catch (IOException e) {
+            throw new HttpStatusException(400, "body: is incomplete or not UTF-8");
+        }
+    }
+
+    static <T> T required(String name, @Nullable T value) {
+        if (value == null) {
+            throw new HttpStatusException(400, name + ": is missing");
+        }
+        return value;
+    }
+
+    /** The result of a parser, whose {@link IllegalArgumentException} is the sender's fault. */
+    static <T> T parsed(String name, Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(400, name + ": " + e.getMessage());
+        }
+    }
+
+    static int number(String name, String text, int max) {
+        if (!text.matches("\\d{1,10}") || Long.parseLong(text) > max) {
+            throw new HttpStatusException(400, name + ": is '" + text + "', expected 0 to " + max);
+        }
+        return Integer.parseInt(text);
+    }
+}

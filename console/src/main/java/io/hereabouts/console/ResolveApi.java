@@ -1,0 +1,165 @@
+package io.hereabouts.console;
+
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.Reference;
+import io.hereabouts.model.neighborhood.Stage;
+import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.UnknownCategory;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.ops.HttpStatusException;
+import io.javalin.http.HandlerType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import net.sf.geographiclib.Geodesic;
+import net.sf.geographiclib.GeodesicMask;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
+
+/** {@code /api/resolve} and {@code /api/constraint}: what a subscription would mean. Thread-safe. */
+final class ResolveApi {
+
+    // of one list of features
+    private static final int MAX_FEATURES = 5_000;
+    private static final int MAX_VERTICES = 200_000;
+
+    private static final int CIRCLE_SIDES = 90;
+    private static final int RESOLUTIONS = 2;
+    private static final int WAIT_SECONDS = 5;
+
+    private record Resolved(long worldVersion, int count, List<String> warnings, List<ResolvedStage> stages) {}
+
+    private record ResolvedStage(
+            int count, boolean selected, boolean moving, List<Feature> references, List<Feature> features) {}
+
+    private record Asked(@Nullable Map<String, String> properties, @Nullable String location) {}
+
+    private record Checked(@Nullable Geometry area) {}
+
+    private final WorldModel world;
+    private final IndexedWorld indexed;
+    private final DescriptorLimits limits;
+
+    /** Leaves database connections to a resolver in the same process. */
+    private final Semaphore resolutions = new Semaphore(RESOLUTIONS, true);
+
+    ResolveApi(WorldModel world, IndexedWorld indexed, DescriptorLimits limits) {
+        this.world = world;
+        this.indexed = indexed;
+        this.limits = limits;
+    }
+
+    void addTo(Routes routes) {
+        routes.add(HandlerType.POST, "/api/resolve", Permission.READ_WORLD, request -> {
+            NeighborhoodDescriptor descriptor = new DescriptorParser(limits).parse(Request.text(request.http()));
+            return describe(descriptor, resolve(descriptor));
+        });
+        routes.addSelfAuthorizing(HandlerType.POST, "/api/constraint", request -> new Checked(area(request)));
+    }
+
+    private Resolution resolve(NeighborhoodDescriptor descriptor)
+            throws UnresolvableException, WorldUnavailableException, InterruptedException {
+        if (!resolutions.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
+            throw new HttpStatusException(429, "too many neighborhoods are being resolved, try again later");
+        }
+        try {
+            return world.resolve(descriptor);
+        } finally {
+            resolutions.release();
+        }
+    }
+
+    private Resolved describe(NeighborhoodDescriptor descriptor, Resolution resolution)
+            throws WorldUnavailableException {
+        WorldIndex index = indexed.recent();
+        List<ResolvedStage> stages = new ArrayList<>();
+        for (int i = 0; i < descriptor.stages().size(); i++) {
+            Stage stage = descriptor.stages().get(i);
+            List<Feature> references = features(index, stage.named());
+            for (Reference reference : stage.references()) {
+                if (reference instanceof Reference.ToGeometry inline) {
+                    references.add(Feature.of(GeometryCodec.readWkt(inline.wkt())));
+                }
+            }
+            List<EntityId> ids = resolution.stages().get(i);
+            stages.add(new ResolvedStage(
+                    ids.size(), descriptor.select().contains(i), stage.moving(), references, features(index, ids)));
+        }
+        List<String> warnings = UnknownCategory.in(descriptor, resolution, world).stream()
+                .map(each -> UnknownCategory.warning(List.of(each)))
+                .toList();
+        return new Resolved(resolution.worldVersion(), resolution.selected().size(), warnings, stages);
+    }
+
+    private static List<Feature> features(WorldIndex index, List<EntityId> ids) {
+        List<Feature> features = new ArrayList<>();
+        int vertices = 0;
+        for (int i = 0; i < Math.min(ids.size(), MAX_FEATURES) && vertices < MAX_VERTICES; i++) {
+            PhysicalEntity entity = index.entity(ids.get(i)).orElse(null);
+            if (entity != null) {
+                features.add(Feature.of(entity.with(EntityProperties.NONE)));
+                vertices += entity.geometry().getNumPoints();
+            }
+        }
+        return features;
+    }
+
+    /** Whoever has logged in may check a subscription, but not read an entity's geometry that way. */
+    private @Nullable Geometry area(Request request) throws WorldUnavailableException {
+        if (request.caller().user().isEmpty()) {
+            request.caller().require(Permission.READ_WORLD);
+        }
+        Asked asked = request.body(Asked.class);
+        Optional<Location> location = Request.parsed(
+                "location", () -> Optional.ofNullable(asked.location()).map(GeofenceCodec::readLocation));
+        Geofence fence =
+                new SubscribeProperties(asked.properties()).parse(limits).geofence();
+        if (fence instanceof Geofence.OfEntity of && request.caller().may(Permission.READ_WORLD)) {
+            return world.entity(of.entity())
+                    .map(Feature::of)
+                    .orElseThrow(() -> new HttpStatusException(422, "geofence: unknown entity '" + of.entity() + "'"))
+                    .geometry();
+        }
+        if (fence instanceof Geofence.Around around) {
+            fence = location.map(around::at).orElse(null);
+        }
+        if (fence instanceof Circle circle) {
+            return polygon(circle);
+        }
+        return fence instanceof Polygons polygons ? polygons.geometry() : null;
+    }
+
+    /** For drawing: longitudes go on beyond the antimeridian. */
+    private static Geometry polygon(Circle circle) {
+        return new GeometryFactory()
+                .createPolygon(IntStream.rangeClosed(0, CIRCLE_SIDES)
+                        .mapToObj(i -> Geodesic.WGS84.Direct(
+                                circle.center().lat(),
+                                circle.center().lon(),
+                                -360.0 * (i % CIRCLE_SIDES) / CIRCLE_SIDES,
+                                circle.metres(),
+                                GeodesicMask.STANDARD | GeodesicMask.LONG_UNROLL))
+                        .map(to -> new Coordinate(to.lon2, to.lat2))
+                        .toArray(Coordinate[]::new));
+    }
+}

@@ -1,0 +1,83 @@
+package io.hereabouts.console;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /api/tiles}: each is encoded and compressed once for a version of the world. Thread-safe. */
+final class TilesApi {
+
+    private static final int CACHE_BYTES = 64 << 20;
+    private static final int ENTRY_BYTES = 200;
+
+    private record Key(long version, Tile tile, Set<Category> hidden) {
+        int bytes() {
+            return ENTRY_BYTES
+                    + hidden.stream()
+                            .mapToInt(each -> ENTRY_BYTES + each.path().length())
+                            .sum();
+        }
+    }
+
+    private final IndexedWorld world;
+    private final Cache<Key, byte[]> compressed = Caffeine.newBuilder()
+            .maximumWeight(CACHE_BYTES)
+            .weigher((Key key, byte[] tile) -> key.bytes() + tile.length)
+            .build();
+
+    /** Leaves processors to an edge in the same process. */
+    private final Semaphore encoders =
+            new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
+
+    TilesApi(IndexedWorld world) {
+        this.world = world;
+    }
+
+    void addTo(Routes routes) {
+        routes.add(HandlerType.GET, "/api/tiles/{z}/{x}/{y}", Permission.READ_WORLD, this::send);
+    }
+
+    private @Nullable Void send(Request request) throws WorldUnavailableException, IOException {
+        Context http = request.http();
+        Tile tile = Tile.of(http);
+        Set<Category> hidden = Request.parsed(
+                "hide",
+                () -> http.queryParams("hide").stream().map(Category::of).collect(Collectors.toSet()));
+        WorldIndex index = world.recent();
+        byte[] gzip = compressed.get(new Key(index.version(), tile, hidden), key -> encode(index, key));
+        http.status(200).contentType("application/vnd.mapbox-vector-tile").disableCompression();
+        if (String.valueOf(http.header("Accept-Encoding")).contains("gzip")) {
+            http.header("Content-Encoding", "gzip").result(gzip);
+        } else {
+            http.result(new GZIPInputStream(new ByteArrayInputStream(gzip)));
+        }
+        return null;
+    }
+
+    private byte[] encode(WorldIndex index, Key key) {
+        var bytes = new ByteArrayOutputStream();
+        encoders.acquireUninterruptibly();
+        try (var gzip = new GZIPOutputStream(bytes)) {
+            gzip.write(TileEncoder.encode(index, key.tile(), key.hidden()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            encoders.release();
+        }
+        return bytes.toByteArray();
+    }
+}

@@ -1,0 +1,58 @@
+// The console's HTTP API; see api/openapi.json.
+
+import { parseForeign } from './dom.js';
+
+/** The user, its permissions and the edge's address; filled before the views start. */
+export const session = {};
+
+/** Fails with an Error that has the reason and, for a descriptor, the JSON `path` of what is wrong. */
+async function request(method, path, body, signal) {
+    const json =
+        body === undefined ? {} : { body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' } };
+    const response = await fetch(`api/${path}`, { method, signal, ...json }).catch(() => {
+        throw new Error('The console does not answer. Check that it is running.');
+    });
+    if (response.ok) return response;
+    if (response.status === 401 && session.authenticated) location.reload();
+    const problem = await response.json().catch(() => ({ error: `${response.status} ${response.statusText}` }));
+    throw Object.assign(new Error(problem.error), { path: problem.path, status: response.status });
+}
+
+export async function send(method, path, body, signal) {
+    const response = await request(method, path, body, signal);
+    return response.status === 204 ? null : parseForeign(await response.text());
+}
+
+export const get = (path, query, signal) =>
+    send('GET', query ? `${path}?${new URLSearchParams(query)}` : path, undefined, signal);
+export const post = (path, body, signal) => send('POST', path, body, signal);
+
+/** The lines of a stream of newline-delimited JSON. */
+export async function* stream(path, body, signal) {
+    const reader = (await request('POST', path, body, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
+    let rest = '';
+    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+        const lines = (rest + chunk.value).split('\n');
+        rest = lines.pop();
+        for (const line of lines) yield JSON.parse(line);
+    }
+}
+
+/** A function that runs the task after a delay, and aborts its run before. The task gets the signal first. */
+export function latest(millis, task, failed) {
+    let controller;
+    return (...values) => {
+        controller?.abort();
+        const { signal } = (controller = new AbortController());
+        setTimeout(
+            () => signal.aborted || task(signal, ...values).catch((error) => signal.aborted || failed(error)),
+            millis,
+        );
+    };
+}
+
+/** Runs the task now, and again after each pause while the page is visible. */
+export async function poll(millis, task) {
+    if (!document.hidden) await task();
+    setTimeout(() => poll(millis, task), millis);
+}

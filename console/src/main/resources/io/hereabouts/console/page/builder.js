@@ -1,0 +1,358 @@
+// The view Build: a form that edits the subscription in the state, and what that selects, on the map.
+
+import { latest, post, session } from './api.js';
+import { $, closer, count, fill, h, number } from './dom.js';
+import { mark, nearest } from './editor.js';
+import { choose } from './inspector.js';
+import { draw, geoJson, map, overlay, use } from './map.js';
+import './snippets.js';
+import { state, subscription, update, userProperties, watch } from './state.js';
+import { stageColour } from './styles.js';
+import { categories } from './world.js';
+
+const RELATIONS = 'intersects dwithin within coveredBy contains covers crosses overlaps touches equals disjoint'.split(
+    ' ',
+);
+const EVENTS = ['enter', 'exit', 'inside', 'dwell', 'cross'];
+
+const showStages = overlay(1);
+const showGeofence = overlay(1);
+
+/** The controls change this, then call `save` or `change`. */
+let draft;
+
+/** Leaves the controls as they are, for typing. */
+const save = () => update({ json: JSON.stringify(draft) });
+
+/** A handler that makes the edit, and the form anew. */
+const change = (edit) => (value) => {
+    edit(value);
+    use(null);
+    save();
+    render();
+};
+
+const stages = () => draft.neighborhood?.stages ?? [];
+const selected = () => draft.neighborhood.select ?? [...stages().keys()];
+const orAbsent = (list) => (list.length ? list : undefined);
+const including = (list = [], item, included) => [...list.filter((each) => each !== item), ...(included ? [item] : [])];
+const isComplete = (stage) => (stage?.references || stage?.from) && (stage.categories || stage.moving);
+
+const problem = (path) => h('p.error', { dataset: { path } });
+const chip = (text, remove) => h('span.chip', text, closer(`Remove ${text}`, change(remove)));
+const checkbox = (label, checked, edit) =>
+    h('label.check', h('input', { type: 'checkbox', checked, onchange: change(() => edit(!checked)) }), label);
+const select = (label, value, options, edit) =>
+    h(
+        'label',
+        label,
+        h(
+            'select',
+            { ariaLabel: label, value, onchange: change(({ target }) => edit(target.value)) },
+            [...new Set([...options, value])].map((option) => h('option', option)),
+        ),
+    );
+
+function input(label, owner, key, properties) {
+    const oninput = ({ target }) => {
+        owner[key] = target.value === '' ? undefined : target.type === 'number' ? target.valueAsNumber : target.value;
+        save();
+    };
+    const value = typeof owner[key] === 'object' ? JSON.stringify(owner[key]) : (owner[key] ?? '');
+    return h('label', label, h('input.code', { value, oninput, spellcheck: false, ...properties }));
+}
+
+const pick = (edit) =>
+    use({ hint: 'Click an entity on the map.', click: ({ entities }) => choose(entities, change(edit)) });
+const drawButton = (label, type, edit) => h('button', { onclick: () => draw(type, change(edit)) }, label);
+
+function addStage() {
+    const index = stages().length;
+    const stage = index ? { from: [index - 1] } : {};
+    change(() => (draft.neighborhood = { stages: [...stages(), stage], select: index ? [index] : undefined }))();
+    if (!index) pick((id) => (stage.references = [id]));
+}
+
+function removeStage(index) {
+    const renumbered = (list) => orAbsent(including(list, index, false).map((each) => each - (each > index)));
+    stages().splice(index, 1);
+    stages().forEach((stage) => (stage.from = renumbered(stage.from)));
+    draft.neighborhood.select = renumbered(draft.neighborhood.select);
+    if (!stages().length) delete draft.neighborhood;
+}
+
+function referenceControls(stage, index) {
+    const refer = (reference, included = true) =>
+        (stage.references = orAbsent(including(stage.references, reference, included)));
+    const around = ({ centre, metres }) => {
+        refer({ wkt: `POINT (${centre.join(' ')})` });
+        stage.where = { relation: 'dwithin', distance: metres };
+    };
+    const nameOf = (reference) =>
+        typeof reference === 'string'
+            ? reference
+            : (reference.geometry?.type ?? reference.wkt.split('(')[0]).toLowerCase();
+    return [
+        h(
+            'div.chips',
+            h('span.hint', 'References'),
+            [...Array(index).keys()].map((earlier) =>
+                checkbox(
+                    `Stage ${earlier}`,
+                    Boolean(stage.from?.includes(earlier)),
+                    (on) => (stage.from = orAbsent(including(stage.from, earlier, on))),
+                ),
+            ),
+            stage.references?.map((reference) => chip(nameOf(reference), () => refer(reference, false))),
+        ),
+        h(
+            'div.chips',
+            h('button', { onclick: () => pick(refer) }, 'Entity'),
+            drawButton('Circle', 'Circle', around),
+            drawButton('Line', 'LineString', refer),
+            drawButton('Polygon', 'Polygon', refer),
+        ),
+    ];
+}
+
+function categoryControls(stage) {
+    const include = (name, included) => (stage.categories = orAbsent(including(stage.categories, name, included)));
+    return [
+        h(
+            'div.chips',
+            stage.categories?.map((name) => chip(name, () => include(name, false))),
+        ),
+        h(
+            'select',
+            { ariaLabel: 'Add a category', onchange: change(({ target }) => include(target.value, true)) },
+            h('option', 'Add a category…'),
+            [...categories.keys()]
+                .sort()
+                .map((value) => h('option', { value }, `${value} (${number(categories.get(value))})`)),
+        ),
+    ];
+}
+
+function conditionControls(stage) {
+    const { relation, distance } = stage.where ?? { relation: 'intersects' };
+    return h(
+        'div.row',
+        select(
+            'Relation',
+            relation ?? 'see JSON',
+            RELATIONS,
+            (next) => (stage.where = { relation: next, distance: next === 'dwithin' ? 100 : undefined }),
+        ),
+        (relation === 'dwithin' || distance != null) &&
+            input('Metres', stage.where, 'distance', { type: 'number', min: 0 }),
+        select('Match', stage.match ?? 'any', ['any', 'all', 'none'], (match) => (stage.match = match)),
+    );
+}
+
+function stageCard(stage, index) {
+    const path = `$.stages[${index}]`;
+    return h(
+        'section.card.stack.stage',
+        { id: `stage-${index}`, ariaLabel: `Stage ${index}`, colour: `var(--${stageColour(index)})` },
+        h(
+            'div.row',
+            h('h3', `Stage ${index}`),
+            h('output.badge'),
+            closer(
+                `Remove stage ${index}`,
+                change(() => removeStage(index)),
+            ),
+        ),
+        categoryControls(stage),
+        problem(`${path}.categories`),
+        conditionControls(stage),
+        problem(`${path}.where`),
+        referenceControls(stage, index),
+        problem(path),
+        !isComplete(stage) &&
+            h('p.hint', stage.references || stage.from ? 'Next, add a category.' : 'Pick or draw a reference.'),
+        h(
+            'div.chips',
+            stages().length > 1 &&
+                checkbox(
+                    'Subscribe to it',
+                    selected().includes(index),
+                    (on) => (draft.neighborhood.select = including(selected(), index, on)),
+                ),
+            (stage.moving || index === stages().length - 1) &&
+                checkbox('Moving entities', Boolean(stage.moving), (on) => {
+                    stage.moving = on || undefined;
+                    draft.neighborhood.select = [index];
+                }),
+        ),
+    );
+}
+
+function geofenceControls() {
+    const locate = () =>
+        use({
+            hint: 'Click where the subscriber is.',
+            click: change(({ at }) => update({ location: `POINT (${at.join(' ')})` })),
+        });
+    return h(
+        'section.stack',
+        { id: 'geofence' },
+        h('h2', 'Geofence'),
+        h(
+            'div.chips',
+            h('button', { onclick: () => pick((id) => (draft.geofence = `ENTITY (${id})`)) }, 'Entity'),
+            drawButton(
+                'Circle',
+                'Circle',
+                ({ centre, metres }) => (draft.geofence = `CIRCLE (${centre.join(' ')}, ${metres})`),
+            ),
+            drawButton('Polygon', 'Polygon', ({ wkt }) => (draft.geofence = wkt)),
+            h('button', { onclick: locate }, 'My place'),
+            state.location !== '' && chip(state.location, () => update({ location: '' })),
+        ),
+        input('Where publications must be', draft, 'geofence', { type: 'search', placeholder: 'anywhere' }),
+        problem('$.geofence'),
+    );
+}
+
+function eventControls() {
+    const wanted = draft.detect?.split(/\s*,\s*/) ?? [];
+    const detect = (events) => {
+        draft.detect = events.join(',') || undefined;
+        draft.dwell = events.includes('dwell') ? (draft.dwell ?? 60) : undefined;
+        draft.hysteresis = draft.detect && draft.hysteresis;
+        // events carry the name, which is otherwise a hash
+        if (!draft['neighborhood-id']) draft['geofence-id'] = draft.detect && (draft['geofence-id'] ?? 'area');
+    };
+    return [
+        h('h2', 'Events'),
+        h(
+            'div.chips',
+            EVENTS.map((event) =>
+                checkbox(event, wanted.includes(event), (on) => detect(including(wanted, event, on))),
+            ),
+        ),
+        wanted.length > 0 &&
+            h(
+                'div.row',
+                input('Hysteresis, metres', draft, 'hysteresis', { type: 'number', min: 0, placeholder: 20 }),
+                wanted.includes('dwell') && input('Dwell, seconds', draft, 'dwell', { type: 'number', min: 0 }),
+            ),
+        ['$.detect', '$.dwell', '$.hysteresis'].map(problem),
+    ];
+}
+
+function render() {
+    try {
+        fill(
+            $('form'),
+            h('div.row', h('h2', 'Neighborhood'), h('button', { onclick: addStage }, 'Add stage')),
+            stages().length
+                ? stages().map(stageCard)
+                : h(
+                      'p.hint',
+                      'Select entities by their relation to others, such as the sensors in a district. Add a stage to begin.',
+                  ),
+            h('p.warning', { id: 'warnings' }),
+            problem('$'),
+            geofenceControls(),
+            eventControls(),
+            input('Content filter, in CEL', draft, 'content-filter', { placeholder: 'payload.speed > 50' }),
+            problem('$.content-filter'),
+        );
+    } catch {
+        fill(
+            $('form'),
+            h('p.empty', 'The form cannot show this JSON. Correct it, or delete it to begin again.'),
+            problem('$'),
+        );
+    }
+    evaluate();
+}
+
+function report(error) {
+    const path = error && (error.path ?? `$.${error.message.split(':')[0].replace(session.propertyPrefix, '')}`);
+    const slots = [...$('form').querySelectorAll('[data-path]')];
+    const place =
+        error &&
+        nearest(
+            path,
+            slots.map((slot) => slot.dataset.path),
+        );
+    slots.forEach((slot) => fill(slot, slot.dataset.path === place && error.message.replace(`${path}: `, '')));
+    mark(error && { message: error.message, path });
+}
+
+const feature = (geometry, look) => new ol.Feature({ geometry: geoJson.readGeometry(geometry), ...look });
+
+function featuresOf({ references, features, selected }, index) {
+    const colour = stageColour(index);
+    const metres = stages()[index]?.where?.distance;
+    // the reach of a point is drawn as its circle
+    const reach = (geometry) =>
+        metres > 0 && geometry.type === 'Point'
+            ? {
+                  type: 'Polygon',
+                  coordinates: ol.geom.Polygon.circular(geometry.coordinates, metres, 96).getCoordinates(),
+              }
+            : geometry;
+    const geometries = (of) => of.map((each) => each.geometry).filter(Boolean);
+    return [
+        ...geometries(references).map((each) => feature(reach(each), { colour, dashed: true })),
+        ...geometries(features).map((each) => feature(each, { colour, pale: !selected })),
+    ];
+}
+
+function showResolution({ stages: resolved = [], warnings = [] }) {
+    showStages(resolved.flatMap(featuresOf));
+    $('form')
+        .querySelectorAll('output')
+        .forEach((badge, index) => {
+            const stage = resolved[index];
+            fill(
+                badge,
+                stage &&
+                    (stage.moving
+                        ? 'by location'
+                        : [
+                              count(stage.count, 'entity', 'entities'),
+                              stage.features.length < stage.count && `, ${number(stage.features.length)} drawn`,
+                          ]),
+            );
+        });
+    $('warnings')?.replaceChildren(...warnings.map((warning) => `${warning} `));
+}
+
+/** A stage that is still being filled in is no error: the stages before it are shown. */
+const evaluate = latest(
+    200,
+    async (signal) => {
+        const isOpen = (stage) =>
+            stage &&
+            !isComplete(stage) &&
+            Object.keys(stage).every((key) => /^(references|from|categories|where|match|moving)$/.test(key));
+        const open = Array.isArray(stages()) ? stages().findIndex(isOpen) : -1;
+        const descriptor = open < 0 ? draft.neighborhood : open > 0 && { stages: stages().slice(0, open) };
+        const properties = open < 0 ? userProperties() : { geofence: userProperties().geofence };
+        $('watch').disabled = open >= 0;
+        const [resolution, constraint] = await Promise.allSettled([
+            descriptor && session.permissions.readWorld ? post('resolve', descriptor, signal) : {},
+            post('constraint', { properties, location: state.location || null }, signal),
+        ]);
+        signal.throwIfAborted();
+        showResolution(resolution.value ?? {});
+        showGeofence(constraint.value?.area ? [feature(constraint.value.area, { dashed: true })] : []);
+        report(resolution.reason ?? constraint.reason);
+    },
+    report,
+);
+
+watch(['json', 'location'], () => {
+    if (state.json === JSON.stringify(draft)) return evaluate();
+    draft = subscription();
+    use(null);
+    render();
+});
+map.on('world', () => ($('form').contains(document.activeElement) && stages().length ? evaluate() : render()));
+$('json').addEventListener('input', () => evaluate());
+$('watch').onclick = () => update({ view: 'live', live: '1' });

@@ -1,0 +1,63 @@
+// Builds elements. Strings become text nodes and nothing is parsed as HTML, so what devices send stays text.
+
+export const $ = (id) => document.getElementById(id);
+
+const FOREIGN = {};
+const isObject = (value) => value != null && Object.getPrototypeOf(value) === Object.prototype;
+const present = (children) => children.flat(Infinity).filter((child) => child != null && child !== false);
+
+/** An element such as `h('button.primary', {onclick}, 'Send')`. The property `colour` sets the CSS variable. */
+export function h(selector, ...children) {
+    const [tag, ...classes] = selector.split('.');
+    const element = document.createElement(tag);
+    // JSON from a link or a device is an object too; see `parseForeign`
+    const { colour, dataset, ...properties } = isObject(children[0]) ? children.shift() : {};
+    element.classList.add(...classes);
+    element.append(...present(children));
+    if (colour) element.style.setProperty('--colour', colour);
+    Object.assign(element.dataset, dataset);
+    return Object.assign(element, properties);
+}
+
+/** Replaces the content. The focus stays on the control with the same label, or else in the same position. */
+export function fill(parent, ...children) {
+    const controls = () => [...parent.querySelectorAll('button, input, select')];
+    const label = (control) => control.ariaLabel ?? control.labels[0]?.textContent ?? control.textContent;
+    const focused = document.activeElement;
+    const position = controls().indexOf(focused);
+    const name = position >= 0 && label(focused);
+    parent.replaceChildren(...present(children));
+    if (position < 0) return;
+    const all = controls();
+    const distance = (control) =>
+        Math.abs(all.indexOf(control) - position) + (label(control) === name ? 0 : all.length);
+    all.toSorted((a, b) => distance(a) - distance(b))[0]?.focus({ preventScroll: true });
+}
+
+/** Parses JSON into objects that `h` never takes for properties. */
+export const parseForeign = (text) =>
+    JSON.parse(text, (_, value) => (isObject(value) ? Object.setPrototypeOf(value, FOREIGN) : value));
+
+export const closer = (ariaLabel, onclick) => h('button.quiet', { ariaLabel, title: ariaLabel, onclick }, '×');
+
+/** Names and values; absent values are left out. */
+export const pairs = (entries) =>
+    h(
+        'dl.pairs',
+        entries
+            .filter(([, value]) => value != null)
+            .map(([name, value]) => [
+                h('dt', name),
+                h('dd', typeof value === 'object' ? JSON.stringify(value) : String(value)),
+            ]),
+    );
+
+export const figures = (values) =>
+    Object.entries(values).map(([name, value]) => h('div.card', h('dt', name), h('dd', number(value))));
+
+const NUMBER = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
+const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+
+export const number = (value) => (value == null ? '–' : NUMBER.format(value));
+export const count = (value, one, many = `${one}s`) => `${number(value)} ${value === 1 ? one : many}`;
+export const clock = (time) => TIME.format(new Date(time));

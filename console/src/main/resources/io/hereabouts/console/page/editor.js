@@ -1,0 +1,91 @@
+// The JSON beside the builder: highlighted, with an error marked at its place.
+
+import { $, fill, h } from './dom.js';
+import { state, subscription, update, watch } from './state.js';
+
+const TOKEN = /"(?:[^"\\\n]|\\.)*"(?:\s*:)?|[\w.+-]+|\s+|[^]/g;
+const COLUMNS = 40;
+
+let typed = null;
+
+/** Indented, with what is short on one line. */
+function format(value, indent = '') {
+    if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+    const [open, close] = Array.isArray(value) ? '[]' : '{}';
+    const items = Object.entries(value).map(
+        ([key, item]) => (open === '[' ? '' : `${JSON.stringify(key)}: `) + format(item, `${indent} `),
+    );
+    const line = open + items.join(', ') + close;
+    return indent.length + line.length <= COLUMNS - 12
+        ? line
+        : `${open}\n${indent} ${items.join(`,\n${indent} `)}\n${indent}${close}`;
+}
+
+/** Each with its JSON path. */
+function tokens(json) {
+    const steps = [];
+    return [...json.matchAll(TOKEN)].map(({ 0: text, index }) => {
+        const isKey = text.length > 1 && text.endsWith(':');
+        if (text === '{' || text === '[') steps.push(text === '[' ? 0 : '');
+        else if (text === '}' || text === ']') steps.pop();
+        else if (isKey) steps.splice(-1, 1, `.${text.slice(1, text.lastIndexOf('"'))}`);
+        else if (text === ',') steps.splice(-1, 1, typeof steps.at(-1) === 'number' ? steps.at(-1) + 1 : '');
+        const path = `$${steps.map((step) => (typeof step === 'number' ? `[${step}]` : step)).join('')}`;
+        const className = isKey ? '' : text[0] === '"' ? 'string' : /\w/.test(text) ? 'literal' : '';
+        return { text, index, className, path: path.replace('$.neighborhood.', '$.') };
+    });
+}
+
+/** Of the paths, the longest that is this one or holds it. */
+export const nearest = (path, paths) =>
+    paths
+        .filter((each) => path.startsWith(each) && /^($|[.[])/.test(path.slice(each.length)))
+        .sort((a, b) => b.length - a.length)[0];
+
+/** Shows an error `{message, path}`, or none. An error of syntax comes first. */
+export function mark(error) {
+    const all = tokens($('json').value);
+    const place =
+        error?.path &&
+        nearest(
+            error.path,
+            all.map(({ path }) => path),
+        );
+    let isWrong = ({ path }) => path === place;
+    let message = error?.message;
+    try {
+        parse();
+    } catch (syntax) {
+        const position = Number(/position (\d+)/.exec(syntax.message)?.[1]);
+        isWrong = ({ index, text }) => index <= position && position < index + text.length;
+        message = syntax.message;
+    }
+    fill(
+        $('editor').querySelector('pre'),
+        all.map((token) =>
+            h('span', { className: token.text.trim() && isWrong(token) ? 'wrong' : token.className }, token.text),
+        ),
+        '\n',
+    );
+    fill($('json-error'), message);
+    $('json').ariaInvalid = Boolean(message);
+}
+
+/** A bare descriptor counts as the neighborhood. */
+function parse() {
+    const value = JSON.parse($('json').value.trim() ? $('json').value : '{}');
+    if (value?.constructor !== Object)
+        throw new Error('Expected an object, such as {"geofence": "CIRCLE (13.4 52.5, 300)"}');
+    return value.stages ? { neighborhood: value } : value;
+}
+
+$('json').oninput = () => {
+    mark(null);
+    if ($('json').ariaInvalid === 'false') update({ json: (typed = JSON.stringify(parse())) });
+};
+
+watch(['json'], () => {
+    if (state.json !== typed) $('json').value = format(subscription());
+    typed = null;
+    mark(null);
+});

@@ -1,0 +1,233 @@
+// The view Live: one subscription, its messages and its events. The server thins them out.
+
+import { latest, stream } from './api.js';
+import { $, clock, count, figures, fill, h, number, pairs } from './dom.js';
+import { fit } from './map.js';
+import { state, subscription, update, userProperties, watch } from './state.js';
+import { RAMP, colourBy, place, things } from './things.js';
+
+const MAX_MESSAGES = 1000;
+const MAX_ROWS = 50;
+const MAX_EVENTS = 30;
+const MAX_FIELDS = 100;
+const RETRY_MILLIS = 3000;
+
+/** The client id of the subscription at the edge; null without one. */
+export let liveClient = null;
+
+const fields = new Set();
+
+/** Newest first. While paused, the list shows those of that moment. */
+let messages = [];
+let paused = null;
+let events = [];
+let samples = [];
+
+const eventBadge = (event) => h(`span.badge.${event.startsWith('exit') ? 'warn' : 'good'}`, event.slice(0, 24));
+
+function row(message) {
+    const { at, topic, entity, payload } = message;
+    const details = h(
+        'details.message',
+        h(
+            'summary',
+            h('div.row', h('b', topic), h('span.hint', entity), h('time.hint', clock(at))),
+            h('div.chips', message.events.map(eventBadge)),
+            h('code', payload || '(no payload)'),
+        ),
+    );
+    details.addEventListener(
+        'toggle',
+        () =>
+            details.append(
+                pairs([
+                    ...message.userProperties,
+                    ...Object.entries({
+                        QoS: message.qos,
+                        Retain: message.retain,
+                        Payload: count(message.bytes, 'byte') + (message.binary ? ', shown in Base64' : ''),
+                        'Content Type': message.contentType,
+                        'Response Topic': message.responseTopic,
+                        'Correlation Data': message.correlationData,
+                        'Message Expiry Interval': message.expiryInterval,
+                    }),
+                ]),
+            ),
+        { once: true },
+    );
+    return details;
+}
+
+function renderMessages() {
+    const wanted = $('message-filter').value.toLowerCase();
+    const matches = ({ topic, payload, userProperties }) =>
+        !wanted || `${topic} ${payload} ${userProperties}`.toLowerCase().includes(wanted);
+    const shown = (paused ?? messages).filter(matches).slice(0, MAX_ROWS);
+    fill(
+        $('messages'),
+        shown.map((message) => (message.row ??= row(message))),
+    );
+    const waiting = liveClient
+        ? 'Nothing has arrived yet. Click the map to publish, or to ask why not.'
+        : 'Subscribe to see messages.';
+    fill($('no-messages'), shown.length === 0 && (messages.length ? 'No recent message matches the filter.' : waiting));
+}
+
+function pause(on) {
+    paused = on ? (paused ?? messages) : null;
+    Object.assign($('pause'), { ariaPressed: on, textContent: on ? 'Resume' : 'Pause' });
+    if (!on) renderMessages();
+}
+
+function renderEvents() {
+    const hint = subscription().detect
+        ? 'None yet.'
+        : 'To see what enters and exits, edit the subscription: add a geofence and choose events.';
+    fill(
+        $('events'),
+        events.length
+            ? events.map(({ event, at, entity, topic }) =>
+                  h('div.item', eventBadge(event), entity ?? topic, h('time.hint', clock(at))),
+              )
+            : h('p.hint', hint),
+    );
+}
+
+function renderColours() {
+    const names = [...new Set(['', state.field, ...fields])].sort();
+    if (String(names) !== String([...$('field').options].map(({ value }) => value)))
+        fill(
+            $('field'),
+            names.map((value) => h('option', { value }, value || 'no payload field')),
+        );
+    if ($('field').value !== state.field) $('field').value = state.field;
+    const range = colourBy(state.field);
+    $('legend').hidden = !range;
+    range?.forEach((value, end) => fill($('legend').children[2 * end], number(value)));
+}
+
+function renderFigures({ received, omitted }) {
+    const now = performance.now();
+    samples = [...samples.filter(({ at }) => now - at < 4000), { at: now, received }];
+    const rate = (1000 * (received - samples[0].received)) / Math.max(1000, now - samples[0].at);
+    fill(
+        $('live-figures'),
+        figures({
+            'Messages / s': Math.round(rate),
+            Received: received,
+            'On the map': things.size,
+            'Left out of the list': omitted,
+        }),
+    );
+}
+
+function take(batch) {
+    place(batch.things);
+    for (const { values } of batch.things)
+        Object.keys(values).forEach((name) => fields.size < MAX_FIELDS && fields.add(name));
+    if (!state.map && things.size) fit(ol.extent.boundingExtent([...things.values()].map((thing) => thing.to)));
+    messages = [...batch.messages.toReversed(), ...messages].slice(0, MAX_MESSAGES);
+    const news = batch.messages.flatMap((message) =>
+        message.events.filter((event) => !event.startsWith('inside')).map((event) => ({ ...message, event })),
+    );
+    events = [...news.reverse(), ...events].slice(0, MAX_EVENTS);
+    if (news.length) renderEvents();
+    // an exit does not say where to
+    for (const [id, { event }] of new Map(news.toReversed().map((each) => [each.entity ?? each.topic, each]))) {
+        if (event.startsWith('exit')) things.delete(id);
+    }
+    if (batch.messages.length && !paused) renderMessages();
+    renderColours();
+    renderFigures(batch);
+}
+
+function subscribed({ client, reason }) {
+    liveClient = client;
+    [messages, events, samples] = [[], [], []];
+    things.clear();
+    fields.clear();
+    fill($('live-error'));
+    fill($('live-status'), h('span.badge.good', { title: `Client ${client}` }, 'Subscribed'), ' ', reason);
+    pause(false);
+    renderEvents();
+}
+
+const connect = latest(
+    100,
+    async (signal) => {
+        liveClient = null;
+        fill($('live-status'), state.live !== '' && 'Subscribing…');
+        if (!state.live) return;
+        const wanted = {
+            topicFilter: state.topic,
+            qos: Number(state.qos),
+            properties: userProperties(),
+            location: state.location || null,
+        };
+        for await (const line of stream('live', wanted, signal)) {
+            if (line.type === 'subscribed') subscribed(line);
+            else if (line.type === 'batch') take(line);
+            else throw new Error(line.reason);
+        }
+        throw new Error('The console has ended the stream.');
+    },
+    (error) => {
+        const isRefused = error.status < 500;
+        liveClient = null;
+        fill($('live-error'), error.message);
+        fill($('live-status'), !isRefused && 'Trying again…');
+        if (isRefused) update({ live: '' });
+        else setTimeout(() => liveClient || connect(), RETRY_MILLIS);
+    },
+);
+
+function summary() {
+    const { neighborhood, geofence, detect, 'content-filter': filter } = subscription();
+    const parts = [
+        neighborhood && `Neighborhood of ${count(neighborhood.stages?.length, 'stage')}`,
+        geofence && 'Geofence',
+        detect && 'Events',
+        filter && 'Content filter',
+    ];
+    return parts.filter(Boolean).join(' · ') || 'From everywhere';
+}
+
+const entered = () => ({ topic: $('topic').value, qos: $('qos').value });
+const isRunning = () => state.live !== '' && entered().topic === state.topic && entered().qos === state.qos;
+const renderButton = () =>
+    Object.assign(
+        $('subscribe'),
+        isRunning()
+            ? { className: '', textContent: 'Unsubscribe' }
+            : { className: 'primary', textContent: 'Subscribe' },
+    );
+
+$('subscription').oninput = () => (state.live ? renderButton() : update(entered()));
+$('subscription').onsubmit = (event) => {
+    event.preventDefault();
+    fill($('live-error'));
+    update({ ...entered(), live: isRunning() ? '' : '1' });
+};
+$('edit').onclick = () => update({ view: 'build' });
+$('field').onchange = () => update({ field: $('field').value });
+$('pause').onclick = () => pause(!paused);
+$('message-filter').oninput = renderMessages;
+// a message that is being read must not scroll away
+$('messages').addEventListener('focusin', () => pause(true));
+$('legend').children[1].style.background = `linear-gradient(to right, ${RAMP})`;
+
+watch(['json'], () => {
+    if (state.view === 'build') {
+        things.clear();
+        update({ live: '' });
+    }
+    fill($('summary'), summary());
+    renderEvents();
+});
+watch(['live', 'topic', 'qos', 'json', 'location'], () => {
+    [$('topic').value, $('qos').value] = [state.topic, state.qos];
+    renderButton();
+    connect();
+});
+watch(['field', 'json'], renderColours);
+renderMessages();

@@ -1,0 +1,48 @@
+// Logs in, then starts the views.
+
+import { get, post, send, session } from './api.js';
+import { $ } from './dom.js';
+import { state, update, watch } from './state.js';
+
+function login() {
+    document.querySelectorAll('nav, main').forEach((part) => (part.hidden = true));
+    $('login').hidden = false;
+    $('login').user.focus();
+    $('login').onsubmit = (event) => {
+        event.preventDefault();
+        post('session', Object.fromEntries(new FormData(event.target))).then(
+            () => location.reload(),
+            (error) => ($('login-error').textContent = error.message),
+        );
+    };
+}
+
+async function start() {
+    const nav = document.querySelector('nav');
+    const tabs = [...nav.children];
+    tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value })));
+    watch(['view'], () => {
+        if (!tabs.some((tab) => tab.value === state.view)) update({ view: 'world' });
+        tabs.forEach((tab) => (tab.ariaCurrent = tab.value === state.view));
+        for (const part of document.querySelectorAll('[data-views]'))
+            part.hidden = !part.dataset.views.includes(state.view);
+    });
+    Object.assign($('logout'), {
+        hidden: !session.secured,
+        title: session.user ?? '',
+        textContent: session.authenticated ? 'Log out' : 'Log in',
+        onclick: () => (!session.authenticated ? login() : send('DELETE', 'session').finally(() => location.reload())),
+    });
+    await Promise.all(['world', 'builder', 'live', 'operations'].map((view) => import(`./${view}.js`)));
+    nav.hidden = false;
+}
+
+try {
+    Object.assign(session, await get('session'));
+    // a name without a dot, such as that of a Compose service, means nothing on the user's machine
+    if (!/[.:]/.test(session.mqtt.host)) session.mqtt.host = location.hostname;
+    $('starting').textContent = '';
+    await (session.authenticated || Object.values(session.permissions).includes(true) ? start() : login());
+} catch (error) {
+    $('starting').textContent = `${error.message} Then reload this page.`;
+}

@@ -1,0 +1,125 @@
+// The map, and the one tool that has its clicks at a time.
+
+import { session } from './api.js';
+import { $, fill, h, number } from './dom.js';
+import { state, update, watch } from './state.js';
+import { dimension, overlayStyle, scheme, worldStyle } from './styles.js';
+
+export const geoJson = new ol.format.GeoJSON({ featureProjection: 'EPSG:3857' });
+export const tiles = new ol.source.VectorTile({ format: new ol.format.MVT(), maxZoom: 18 });
+
+const world = new ol.layer.VectorTile({ source: tiles, style: worldStyle, declutter: true, renderMode: 'vector' });
+const view = new ol.View({ center: [0, 0], zoom: 2, maxZoom: 22, enableRotation: false });
+
+export const map = new ol.Map({
+    target: 'map',
+    view,
+    layers: [world],
+    controls: [new ol.control.Zoom(), new ol.control.ScaleLine()],
+    interactions: ol.interaction.defaults.defaults({ onFocusOnly: false, doubleClickZoom: false }),
+});
+
+if (session.backgroundTiles) {
+    const attributions = h('span', session.backgroundAttribution).outerHTML;
+    map.addLayer(
+        new ol.layer.Tile({
+            zIndex: -1,
+            opacity: 0.6,
+            source: new ol.source.XYZ({ url: session.backgroundTiles, attributions }),
+        }),
+    );
+    map.addControl(new ol.control.Attribution({ collapsible: false }));
+}
+
+scheme.addEventListener('change', () => map.getLayers().forEach((layer) => layer.changed()));
+
+/** Degrees to about 10 cm. */
+export const lonLat = (coordinate) => ol.proj.toLonLat(coordinate).map((degrees) => +degrees.toFixed(6));
+
+const position = () => [+view.getZoom().toFixed(2), ...lonLat(view.getCenter())].join('_');
+const unplaced = position();
+
+map.on('moveend', () => position() !== unplaced && update({ map: position() }));
+watch(['map'], () => {
+    const [zoom, lon, lat] = state.map.split('_').map(Number);
+    if (state.map !== position() && Number.isFinite(zoom + lon + lat)) {
+        view.setCenter(ol.proj.fromLonLat([lon, lat]));
+        view.setZoom(zoom);
+    }
+});
+
+export function fit(extent) {
+    map.updateSize();
+    view.fit(extent, { padding: [32, 32, 32, 32], maxZoom: 17 });
+}
+
+/** Adds a layer above the world; returns a function that sets its features. */
+export function overlay(zIndex) {
+    const source = new ol.source.Vector();
+    map.addLayer(new ol.layer.Vector({ source, zIndex, style: overlayStyle }));
+    return (features) => {
+        source.clear(true);
+        source.addFeatures(features);
+    };
+}
+
+/** The entities at a pixel: points, then lines, then areas. */
+function entitiesAt(pixel) {
+    const features = map.getFeaturesAtPixel(pixel, { hitTolerance: 4, layerFilter: (layer) => layer === world });
+    const byId = new Map(features.sort((a, b) => dimension(a) - dimension(b)).map((each) => [each.get('id'), each]));
+    return [...byId.values()].map((each) => each.getProperties());
+}
+
+let tool = null;
+
+/** Without a tool, the map dispatches a click as the event `inspect`. */
+function click(pixel) {
+    const place = { pixel, at: lonLat(map.getCoordinateFromPixel(pixel)), entities: entitiesAt(pixel) };
+    if (tool) tool.click?.(place);
+    else map.dispatchEvent({ type: 'inspect', ...place });
+}
+
+map.on('click', ({ pixel }) => click(pixel));
+$('map').addEventListener('keydown', (event) => {
+    if (event.key !== 'Enter' || event.target !== $('map')) return;
+    event.preventDefault();
+    click(map.getSize().map((size) => size / 2));
+});
+addEventListener('keydown', ({ key }) => key === 'Escape' && use(null));
+watch(['view'], () => use(null));
+
+/** Gives the clicks to a tool `{hint, click, end}`, or to none. */
+export function use(next) {
+    tool?.end?.();
+    tool = next;
+    fill($('tool'), next && [h('span', next.hint), h('button', { onclick: () => use(null) }, 'Cancel')]);
+}
+
+function circleOf(geometry) {
+    const centre = lonLat(geometry.getCenter());
+    return { centre, metres: Math.round(ol.sphere.getDistance(centre, lonLat(geometry.getLastCoordinate()))) };
+}
+
+/** Lets the user draw a Circle, LineString or Polygon; passes on `{centre, metres}` or `{wkt}`. */
+export function draw(type, done) {
+    const isCircle = type === 'Circle';
+    const interaction = new ol.interaction.Draw({ type, style: overlayStyle, stopClick: true });
+    interaction.on(
+        'drawstart',
+        ({ feature }) =>
+            isCircle &&
+            feature.on('change', () => {
+                $('tool').firstChild.textContent = `Radius ${number(circleOf(feature.getGeometry()).metres)} m`;
+            }),
+    );
+    interaction.on('drawend', ({ feature }) => {
+        use(null);
+        const options = { dataProjection: 'EPSG:4326', featureProjection: 'EPSG:3857', decimals: 6 };
+        done(isCircle ? circleOf(feature.getGeometry()) : { wkt: new ol.format.WKT().writeFeature(feature, options) });
+    });
+    use({
+        hint: isCircle ? 'Click the centre, then the border.' : 'Click each point, and the last one twice.',
+        end: () => map.removeInteraction(interaction),
+    });
+    map.addInteraction(interaction);
+}

@@ -1,0 +1,264 @@
+// The view Operations: edges, routers and clients.
+
+import { get, latest, poll, send, session } from './api.js';
+import { $, clock, closer, figures, fill, h, number, pairs } from './dom.js';
+import { state, watch } from './state.js';
+
+const PAGE = 25;
+
+/** By name, the last reading of a counter. */
+const readings = new Map();
+let offset = 0;
+
+/** Per second since the last call; unknown at first, and after a restart. */
+function rate(name, total) {
+    const [last, at] = [readings.get(name), performance.now()];
+    readings.set(name, { total, at });
+    return last?.total != null && total != null && total >= last.total
+        ? Math.round((1000 * (total - last.total)) / (at - last.at))
+        : null;
+}
+
+const sum = (rows, key) =>
+    rows.some((row) => row[key] != null) ? rows.reduce((total, row) => total + (row[key] ?? 0), 0) : null;
+const connection = ({ connected }) => (connected ? h('span.badge.good', 'connected') : h('span.badge', 'offline'));
+
+/** Columns by title: a function of the row, or the key of a number. */
+function table(rows, empty, columns) {
+    if (!rows.length) return h('p.empty', empty);
+    const all = Object.entries(columns);
+    return h(
+        'table',
+        h(
+            'thead',
+            h(
+                'tr',
+                all.map(([title, cell]) => h(typeof cell === 'string' ? 'th.number' : 'th', title)),
+            ),
+        ),
+        h(
+            'tbody',
+            rows.map((row) =>
+                h(
+                    'tr',
+                    all.map(([, cell]) =>
+                        typeof cell === 'string' ? h('td.number', number(row[cell])) : h('td', cell(row) ?? '–'),
+                    ),
+                ),
+            ),
+        ),
+    );
+}
+
+function renderEdges({ edges, fieldEdges }) {
+    const drops = new Map();
+    for (const edge of edges) {
+        Object.assign(edge, { in: rate(`in ${edge.id}`, edge.published), out: rate(`out ${edge.id}`, edge.delivered) });
+        Object.entries(edge.dropped ?? {}).forEach(
+            ([reason, total]) => total && drops.set(reason, (drops.get(reason) ?? 0) + total),
+        );
+    }
+    fill(
+        $('edges'),
+        table(edges, 'No edge has a lease. Start one with "hereabouts edge".', {
+            Edge: (edge) => edge.id,
+            Health: (edge) => h(`span.badge.${edge.state === 'ready' ? 'good' : 'bad'}`, edge.state),
+            Address: (edge) => edge.http,
+            Connections: 'connections',
+            Sessions: 'sessions',
+            Subscriptions: 'subscriptions',
+            'Published / s': 'in',
+            'Delivered / s': 'out',
+            Queued: 'queued',
+            Lag: 'lag',
+        }),
+        edges.flatMap(({ id, reasons }) => reasons.map((reason) => h('p.warning', `${id}: ${reason}`))),
+    );
+    fill(
+        $('field-edges'),
+        table(fieldEdges, 'None has reported to an edge.', {
+            Edge: (edge) => edge.id,
+            Uplink: (edge) => edge.uplink,
+            State: connection,
+            Backlog: 'backlog',
+        }),
+    );
+    fill(
+        $('drops'),
+        table(
+            [...drops].map(([reason, total]) => ({ reason, total, rate: rate(`drop ${reason}`, total) })),
+            'None since the edges started.',
+            { Reason: (drop) => h('code', drop.reason), 'Per second': 'rate', Total: 'total' },
+        ),
+    );
+}
+
+function renderRouters(group) {
+    fill(
+        $('routers'),
+        table(group.routers, 'None is running. Start one with "hereabouts router".', {
+            Host: (router) => h('span', { title: router.id }, router.host),
+            Group: () => h(`span.badge.${/stable/i.test(group.state) ? 'good' : 'warn'}`, group.state.toLowerCase()),
+            Partitions: 'partitions',
+            Lag: 'lag',
+        }),
+    );
+}
+
+async function refreshCluster() {
+    const [cluster, group] = await Promise.allSettled([get('edges'), get('routers')]);
+    const failure = cluster.reason ?? group.reason;
+    const edges = cluster.value?.edges ?? [];
+    fill($('operations-error'), failure && `${failure.message} Trying again; what is shown may be old.`);
+    if (cluster.value) renderEdges(cluster.value);
+    if (group.value) renderRouters(group.value);
+    fill(
+        $('figures'),
+        figures({
+            Connections: sum(edges, 'connections'),
+            Subscriptions: sum(edges, 'subscriptions'),
+            'Published / s': sum(edges, 'in'),
+            'Routed / s': rate('routed', group.value?.routed),
+            'Delivered / s': sum(edges, 'out'),
+            'Router lag': group.value?.lag,
+        }),
+    );
+}
+
+async function listClients(signal) {
+    const query = () => ({ q: $('client-search').value.trim(), offset, limit: PAGE });
+    const asked = query();
+    const { total, clients, unreachable } = await get('clients', asked, signal);
+    if (asked.q !== query().q || asked.offset !== offset) return;
+    if (offset > 0 && offset >= total) return turnTo(0);
+    fill(
+        $('clients-error'),
+        unreachable.length > 0 && `The clients of ${unreachable.join(', ')} are missing; see Edges above.`,
+    );
+    fill(
+        $('clients'),
+        table(
+            clients,
+            asked.q ? 'No client matches.' : `No clients. Connect one to ${session.mqtt.host}:${session.mqtt.port}.`,
+            {
+                Client: ({ id }) => h('button.link', { onclick: () => showClient(id) }, id),
+                State: connection,
+                Edge: (client) => client.edge,
+                User: (client) => client.user,
+                Address: (client) => client.address,
+                Protocol: (client) => client.protocol,
+                Subscriptions: 'subscriptions',
+                'In flight': 'inFlight',
+                Queued: 'queued',
+            },
+        ),
+    );
+    fill($('page'), total > 0 && `${number(offset + 1)} to ${number(offset + clients.length)} of ${number(total)}`);
+    $('previous').disabled = offset === 0;
+    $('next').disabled = offset + PAGE >= total;
+}
+
+const listFailed = (error) => fill($('clients-error'), error.message);
+const listSoon = latest(150, listClients, listFailed);
+
+function turnTo(first) {
+    offset = Math.max(0, first);
+    listSoon();
+}
+
+function subscriptionCard({ topicFilter, qos, name, properties, active }) {
+    return h(
+        'div.card.stack',
+        h(
+            'div.row',
+            h('code', topicFilter),
+            !active && h('span.badge.warn', 'not active'),
+            h('span.badge', `QoS ${qos}`),
+        ),
+        pairs(Object.entries({ name: name || null, ...properties })),
+    );
+}
+
+function actions(client, path) {
+    const failure = h('p.error', { role: 'alert' });
+    const act = (method, target) =>
+        send(method, target).then(
+            () => {
+                $('dialog').close();
+                listSoon();
+            },
+            (error) => fill(failure, error.message),
+        );
+    const end = () =>
+        confirm(`End the session of ${client.id}? Its subscriptions and queued messages are lost.`) &&
+        act('DELETE', path);
+    return [
+        h(
+            'div.chips',
+            h(
+                'button',
+                { disabled: !client.connected, onclick: () => act('POST', `${path}/disconnect`) },
+                'Disconnect',
+            ),
+            h('button.danger', { onclick: end }, 'End session'),
+        ),
+        failure,
+    ];
+}
+
+async function showClient(id, first = 0) {
+    const path = `clients/${encodeURIComponent(id)}`;
+    const show = (...content) =>
+        fill(
+            $('dialog').firstElementChild,
+            h(
+                'div.row',
+                h('h2', id),
+                closer('Close', () => $('dialog').close()),
+            ),
+            content,
+        );
+    show(h('p.empty', 'Asking its edge…'));
+    $('dialog').showModal();
+    try {
+        const [client, { total, subscriptions }] = await Promise.all([
+            get(path),
+            get('subscriptions', { client: id, offset: first, limit: PAGE }),
+        ]);
+        const { edge, user, address, protocol, inFlight, queued, lastDrop } = client;
+        show(
+            pairs(
+                Object.entries({
+                    Edge: edge,
+                    User: user,
+                    Address: address,
+                    Protocol: protocol,
+                    'In flight': inFlight,
+                    Queued: queued,
+                    'Last drop': lastDrop && `${lastDrop.reason} at ${clock(lastDrop.at)}`,
+                }),
+            ),
+            actions(client, path),
+            h('h3', `Subscriptions (${number(total)})`),
+            subscriptions.map(subscriptionCard),
+            first + PAGE < total && h('button', { onclick: () => showClient(id, first + PAGE) }, 'Next subscriptions'),
+        );
+    } catch (error) {
+        show(h('p.error', error.message));
+    }
+}
+
+const refresh = () =>
+    state.view === 'operations' &&
+    !$('dialog').open &&
+    Promise.all([refreshCluster(), listClients().catch(listFailed)]);
+
+if (session.permissions.administer) {
+    $('client-search').oninput = () => turnTo(0);
+    $('previous').onclick = () => turnTo(offset - PAGE);
+    $('next').onclick = () => turnTo(offset + PAGE);
+    watch(['view'], refresh);
+    setTimeout(() => poll(2000, refresh), 2000);
+} else {
+    fill($('operations'), h('p.empty', 'To see edges and clients, ask for the permission administer.'));
+}

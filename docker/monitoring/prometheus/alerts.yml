@@ -1,0 +1,141 @@
+# Alerting rules for one Hereabouts cluster; see docs/guides/monitoring.md. Tests: promtool test rules alerts.test.yml
+groups:
+  - name: hereabouts
+    rules:
+      - alert: HereaboutsProcessDown
+        expr: up{job=~"hereabouts.*"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+          description: Check that the process runs, and that http.host lets Prometheus reach it.
+
+      # service discovery forgets a stopped container, so that 'up' is absent and not 0
+      - alert: HereaboutsComponentMissing
+        expr: |
+          label_replace(absent(hereabouts_edge_lag), "component", "edge", "", "")
+          or label_replace(absent(hereabouts_router_partitions), "component", "router", "", "")
+          or label_replace(absent(hereabouts_resolver_neighborhoods), "component", "resolver", "", "")
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No {{ $labels.component }} is running"
+          description: Start one, or add it to the targets of Prometheus.
+
+      - alert: HereaboutsNotReady
+        expr: hereabouts_ready == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is not ready"
+          description: Its /health/ready gives the reasons, such as an outage of Kafka or PostGIS.
+
+      # increase() misses what a new process has dropped before its first scrape
+      - alert: HereaboutsEdgeMessageLoss
+        expr: |
+          sum by (job, instance, reason) (
+            (hereabouts_edge_dropped_total{qos!="0",reason!~"expired|outside_geofence|prevented|session_ended"}
+              and on (job, instance) process_uptime_seconds < 300)
+            or increase(hereabouts_edge_dropped_total{qos!="0",reason!~"expired|outside_geofence|prevented|session_ended"}[5m])
+          ) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has dropped messages of QoS 1 or 2 ({{ $labels.reason }})"
+          description: See "Drop reasons" in docs/reference/metrics.md.
+
+      - alert: HereaboutsRouterMessageLoss
+        expr: |
+          sum by (job, instance, reason) (
+            (hereabouts_router_dropped_total{reason!="outside_geofence"}
+              and on (job, instance) process_uptime_seconds < 300)
+            or increase(hereabouts_router_dropped_total{reason!="outside_geofence"}[5m])
+          ) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has dropped publications ({{ $labels.reason }})"
+          description: See "Router" in docs/reference/metrics.md.
+
+      - alert: HereaboutsRemovedEdgeMessageLoss
+        expr: increase(hereabouts_resolver_deliveries_lost_total[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "An edge was removed with unread deliveries"
+          description: Its lease has expired. The log of the resolver names the edge.
+
+      - alert: HereaboutsExpansionUnfinished
+        expr: hereabouts_router_switching > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A partition expansion is unfinished, and nothing new is delivered"
+          description: Run 'hereabouts topics expand' again.
+
+      - alert: HereaboutsDeadLetters
+        expr: |
+          increase(hereabouts_router_dead_letters_total[5m]) > 0
+          or increase(hereabouts_resolver_dropped_total{reason=~"undecodable.*|misrouted"}[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has read invalid records ({{ $labels.reason }})"
+          description: A producer writes invalid records to Kafka, or uses the wrong partitioner.
+
+      - alert: HereaboutsInternalError
+        expr: |
+          increase(hereabouts_edge_ignored_total{reason=~"bug|failed_batch"}[5m]) > 0
+          or increase(hereabouts_router_threads_died_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} had an internal error"
+          description: Report it, with the log.
+
+      - alert: HereaboutsRouterLag
+        expr: hereabouts_router_lag > 10000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is {{ $value | humanize }} publications behind"
+          description: Add routers, or raise router.threads.
+
+      - alert: HereaboutsEdgeLag
+        expr: hereabouts_edge_lag > 10000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is {{ $value | humanize }} deliveries behind"
+          description: Move clients to another edge.
+
+      - alert: HereaboutsHighLatency
+        expr: |
+          histogram_quantile(0.99,
+            sum by (job, instance, le) (rate(hereabouts_edge_latency_seconds_bucket[5m]))
+          ) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The 99th percentile of latency at {{ $labels.instance }} is above 1 s"
+          description: Look for lag, slow clients, and clock skew between the edges.
+
+      - alert: HereaboutsSubscriptionsPending
+        expr: hereabouts_edge_interests_waiting > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Subscriptions at {{ $labels.instance }} are not becoming active"
+          description: A resolver or a router is not responding; run 'hereabouts doctor'.
+
+      - alert: HereaboutsSessionsAdopted
+        expr: increase(hereabouts_edge_session_events_total{event="adopted"}[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has adopted sessions of an edge that is down"
+          description: Find that edge with 'hereabouts edges list', and restart it.
+
+      - alert: HereaboutsHeapAlmostFull
+        expr: |
+          jvm_gc_live_data_size_bytes / jvm_gc_max_data_size_bytes > 0.9
+          and on (job, instance) hereabouts_ready
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The heap of {{ $labels.instance }} is over 90 % full after garbage collection"
+          description: Raise -Xmx in HEREABOUTS_JAVA_OPTS, or add processes.

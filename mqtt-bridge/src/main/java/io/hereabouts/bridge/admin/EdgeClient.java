@@ -1,0 +1,126 @@
+package io.hereabouts.bridge.admin;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.ops.HttpStatusException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests to the HTTP endpoint of one edge. Immutable.
+ *
+ * @param id null for whichever edge is at the address
+ * @param address {@code host:port}; empty if it has published none
+ * @param isSilent whether its heartbeats have stopped. It is not asked then: its address may be somebody else's by now
+ */
+public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) {
+
+    private static final int TIMEOUT_SECONDS = 6;
+    private static final HttpClient HTTP = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(2))
+            .build();
+
+    /** An edge may be of the next release. */
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    /** @param status 502 if the edge does not answer */
+    record Answer(EdgeClient edge, int status, String body) {
+
+        boolean isOk() {
+            return status / 100 == 2;
+        }
+
+        /** Whether the request is at fault, so that every edge would refuse it. */
+        boolean isRefusal() {
+            return Set.of(400, 401, 403, 429).contains(status);
+        }
+
+        void requireOk() {
+            if (!isOk()) {
+                throw new HttpStatusException(isRefusal() || status == 404 ? status : 502, body);
+            }
+        }
+
+        <T> T as(TypeReference<T> type) {
+            requireOk();
+            try {
+                return JSON.readValue(body, type);
+            } catch (JsonProcessingException e) {
+                throw new HttpStatusException(502, edge.address + " does not answer as an edge does");
+            }
+        }
+    }
+
+    /** @throws IllegalArgumentException if that is no {@code host:port} */
+    public static EdgeClient at(String address) {
+        if (!address.matches("([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+]):\\d{1,5}")) {
+            throw new IllegalArgumentException("is '" + address + "', expected HOST:PORT");
+        }
+        return new EdgeClient(null, address, false);
+    }
+
+    /**
+     * Reads a document that needs no credentials, within 6 s.
+     *
+     * @throws HttpStatusException if it cannot be had
+     */
+    public <T> T get(String path, TypeReference<T> type) {
+        return send("GET", path, Map.of(), null).join().as(type);
+    }
+
+    String name() {
+        return id == null ? address : id.value();
+    }
+
+    /** Never fails. */
+    CompletableFuture<Answer> send(
+            String method, String path, Map<String, String> parameters, @Nullable String authorization) {
+        if (isSilent || address.isEmpty()) {
+            return CompletableFuture.completedFuture(new Answer(
+                    this, 502, isSilent ? "it sends no heartbeats" : "it has not published an HTTP address yet"));
+        }
+        StringJoiner query = new StringJoiner("&");
+        parameters.forEach((name, value) -> query.add(name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8)));
+        if (id != null) {
+            query.add("edge=" + id);
+        }
+        return CompletableFuture.completedFuture("http://" + address + path + "?" + query)
+                .thenCompose(url -> {
+                    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url))
+                            .method(method, HttpRequest.BodyPublishers.noBody())
+                            .timeout(Duration.ofSeconds(TIMEOUT_SECONDS));
+                    if (authorization != null) {
+                        request.header("Authorization", authorization);
+                    }
+                    return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
+                })
+                .thenApply(response ->
+                        new Answer(this, response.statusCode(), response.body().strip()))
+                // the request's own timeout ends with the headers
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(e -> new Answer(
+                        this,
+                        502,
+                        address + " does not answer ("
+                                + Objects.requireNonNullElse(e.getCause(), e)
+                                        .getClass()
+                                        .getSimpleName() + ")"));
+    }
+}

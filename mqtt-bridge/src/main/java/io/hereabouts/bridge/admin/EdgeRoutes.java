@@ -1,0 +1,187 @@
+package io.hereabouts.bridge.admin;
+
+import io.hereabouts.bridge.diagnostics.ClientInfo;
+import io.hereabouts.bridge.diagnostics.ClientReports;
+import io.hereabouts.bridge.diagnostics.Diagnosis;
+import io.hereabouts.bridge.diagnostics.Paging;
+import io.hereabouts.bridge.diagnostics.Paging.Page;
+import io.hereabouts.bridge.diagnostics.SubscriptionInfo;
+import io.hereabouts.bridge.relay.FieldEdges;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.Futures;
+import io.hereabouts.bridge.security.Audit;
+import io.hereabouts.bridge.security.HttpAuthenticator;
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.session.SessionDirectory;
+import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.schemas.ops.OpsEndpoint;
+import io.hereabouts.schemas.ops.Route;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What an edge serves to operators (docs/reference/http-api.md). All of it needs {@link Permission#ADMINISTER}, except
+ * that users may look up their own clients. Thread-safe.
+ */
+public final class EdgeRoutes {
+
+    private static final Logger AUDIT = LoggerFactory.getLogger(Audit.LOGGER);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Set<String> OF_PUBLICATION = Set.of("topic", "entity", "location", "geofence", "payload");
+
+    private interface Handler {
+        @Nullable
+        Object answer(Caller caller, Map<String, String> parameters);
+    }
+
+    private final EdgeRuntime runtime;
+    private final EdgeId id;
+    private final HttpAuthenticator authenticator;
+    private final Sessions sessions;
+    private final ClientReports clients;
+    private final Optional<FieldEdges> fieldEdges;
+
+    /** Leaves some of the endpoint's threads to the health checks. */
+    private final Semaphore answering = new Semaphore(12);
+
+    public EdgeRoutes(
+            EdgeRuntime runtime,
+            Security security,
+            Sessions sessions,
+            ClientReports clients,
+            Optional<FieldEdges> fieldEdges) {
+        this.runtime = runtime;
+        this.id = runtime.config().edge();
+        this.authenticator = new HttpAuthenticator(security.access(), security.audit());
+        this.sessions = sessions;
+        this.clients = clients;
+        this.fieldEdges = fieldEdges;
+    }
+
+    /** @param address the {@code host:port} at which others reach the endpoint */
+    public void serve(OpsEndpoint endpoint, String address) {
+        endpoint.serve("GET", "/edge", route((caller, query) -> summary(caller, address)));
+        endpoint.serve(
+                "GET",
+                "/clients",
+                route((caller, query) -> query.containsKey("id") ? client(caller, query) : list(caller, query)));
+        endpoint.serve("GET", "/subscriptions", route(this::subscriptions));
+        endpoint.serve("POST", "/clients/disconnect", route((caller, query) -> disconnect(caller, query, false)));
+        endpoint.serve("DELETE", "/clients", route((caller, query) -> disconnect(caller, query, true)));
+    }
+
+    private Route route(Handler handler) {
+        return request -> {
+            // the lease of a stopped edge, or of one on another host's loopback, may have this address
+            if (!request.parameters().getOrDefault("edge", id.value()).equals(id.value())) {
+                throw new HttpStatusException(421, "edge " + id + " answers at its address; see http.host");
+            }
+            if (!answering.tryAcquire()) {
+                throw new HttpStatusException(503, "too many requests are under way, try again");
+            }
+            try {
+                return handler.answer(
+                        authenticator.authenticate(request.authorization(), request.address()), request.parameters());
+            } finally {
+                answering.release();
+            }
+        };
+    }
+
+    private EdgeSummary summary(Caller caller, String address) {
+        caller.require(Permission.ADMINISTER);
+        EdgeMetrics metrics = runtime.metrics();
+        List<String> reasons = runtime.dead().map(List::of).orElseGet(runtime::notReady);
+        return new EdgeSummary(
+                id.value(),
+                address,
+                reasons.isEmpty() ? "ready" : "not ready",
+                reasons,
+                metrics.value("connections", id),
+                metrics.value("sessions", id),
+                metrics.value("subscriptions", id),
+                metrics.value("queued", id),
+                metrics.total("published"),
+                metrics.total("delivered"),
+                metrics.value("lag", id),
+                metrics.drops(),
+                sessions.directory()
+                        .all()
+                        .filter(each -> UplinkProtocol.isFieldEdge(each.client()))
+                        .map(this::fieldEdge)
+                        .toList());
+    }
+
+    private EdgeSummary.Field fieldEdge(SessionDirectory.Entry session) {
+        return new EdgeSummary.Field(
+                session.client().substring(UplinkProtocol.CLIENT_PREFIX.length()),
+                id.value(),
+                session.connected(),
+                fieldEdges.flatMap(all -> all.backlog(session.client())).orElse(null));
+    }
+
+    private Page<ClientInfo> list(Caller caller, Map<String, String> query) {
+        caller.require(Permission.ADMINISTER);
+        return clients.list(query.getOrDefault("q", ""), Paging.parse(query.get("offset"), query.get("limit")));
+    }
+
+    private Page<SubscriptionInfo> subscriptions(Caller caller, Map<String, String> query) {
+        String client = query.get("client");
+        requireOwnOrAdminister(caller, Optional.ofNullable(client).flatMap(sessions.directory()::find));
+        return clients.subscriptions(client, Paging.parse(query.get("offset"), query.get("limit")));
+    }
+
+    private Diagnosis client(Caller caller, Map<String, String> query) {
+        String client = clientId(query);
+        Optional<SessionDirectory.Entry> session = sessions.directory().find(client);
+        requireOwnOrAdminister(caller, session);
+        Map<String, String> publication = new HashMap<>(query);
+        publication.keySet().retainAll(OF_PUBLICATION);
+        return clients.diagnose(session.orElseThrow(() -> unknown(client)), publication);
+    }
+
+    /** Does not reveal whether somebody else's client exists. */
+    private static void requireOwnOrAdminister(Caller caller, Optional<SessionDirectory.Entry> session) {
+        Optional<String> owner = session.map(found -> found.remote().user()).filter(user -> !user.isEmpty());
+        if (owner.isEmpty() || !owner.equals(caller.user())) {
+            caller.require(Permission.ADMINISTER);
+        }
+    }
+
+    private @Nullable Void disconnect(Caller caller, Map<String, String> query, boolean endsSession) {
+        caller.require(Permission.ADMINISTER);
+        String client = clientId(query);
+        if (!Futures.await(sessions.disconnect(client, endsSession), TIMEOUT, "disconnect a client")) {
+            throw unknown(client);
+        }
+        AUDIT.warn(
+                "{} client={} by user={}",
+                endsSession ? "ended session" : "disconnected",
+                Audit.quoted(client),
+                Audit.quoted(caller.user().orElse("")));
+        return null;
+    }
+
+    private static String clientId(Map<String, String> query) {
+        return Optional.ofNullable(query.get("id"))
+                .orElseThrow(() -> new HttpStatusException(400, "expected ?id=CLIENT"));
+    }
+
+    private HttpStatusException unknown(String client) {
+        return new HttpStatusException(404, "edge " + id + " has no session of client '" + client + "'");
+    }
+}

@@ -1,0 +1,169 @@
+package io.hereabouts.bridge.admin;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.hereabouts.bridge.admin.EdgeClient.Answer;
+import io.hereabouts.bridge.diagnostics.ClientInfo;
+import io.hereabouts.bridge.diagnostics.Diagnosis;
+import io.hereabouts.bridge.diagnostics.Paging;
+import io.hereabouts.bridge.diagnostics.Paging.Page;
+import io.hereabouts.bridge.diagnostics.SubscriptionInfo;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.kafka.EdgeRegistry;
+import io.hereabouts.schemas.ops.HttpStatusException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Administers edges as one, by asking all of them at once with the caller's credentials. The methods block for some
+ * seconds at most, and throw {@link HttpStatusException} if an edge refuses the request. Immutable.
+ */
+public final class Edges {
+
+    /**
+     * A page of a list that is ordered by edge, and then by client id.
+     *
+     * @param unreachable the edges that are left out, with the reason
+     */
+    public record Listing<T>(int total, List<T> items, Map<String, String> unreachable) {}
+
+    private final List<EdgeClient> edges;
+    private final @Nullable String authorization;
+
+    /** @param authorization the HTTP header */
+    public Edges(List<EdgeClient> edges, @Nullable String authorization) {
+        this.edges = List.copyOf(edges);
+        this.authorization = authorization;
+    }
+
+    /**
+     * The edges that have a lease, by id.
+     *
+     * @param edgeTimeout after how long without a heartbeat one is silent
+     */
+    public static List<EdgeClient> leased(EdgeRegistry registry, Duration edgeTimeout) {
+        List<EdgeId> silent = registry.expired(edgeTimeout);
+        return new TreeMap<>(registry.leases())
+                .entrySet().stream()
+                        .map(lease -> new EdgeClient(
+                                lease.getKey(), lease.getValue().http(), silent.contains(lease.getKey())))
+                        .toList();
+    }
+
+    /** One for each edge, reachable or not. */
+    public List<EdgeSummary> summaries() {
+        return askAll("/edge", Map.of()).stream()
+                .map(answer -> answer.isOk() || answer.isRefusal()
+                        ? answer.as(new TypeReference<EdgeSummary>() {})
+                        : EdgeSummary.unreachable(answer.edge(), answer.body()))
+                .toList();
+    }
+
+    /** The clients whose id, user or address contains the text, in any case. */
+    public Listing<ClientInfo> clients(String search, Paging paging) {
+        return list("/clients", Map.of("q", search), paging, new TypeReference<>() {});
+    }
+
+    /** The subscriptions of one client, or of all for null. */
+    public Listing<SubscriptionInfo> subscriptions(@Nullable String client, Paging paging) {
+        return list(
+                "/subscriptions",
+                client == null ? Map.of() : Map.of("client", client),
+                paging,
+                new TypeReference<>() {});
+    }
+
+    /** The edge that has the client's session; 404 if none has it, 502 if one that does not answer may. */
+    public Edges of(String client) {
+        return new Edges(List.of(find(client, Map.of()).edge()), authorization);
+    }
+
+    /** See {@link io.hereabouts.bridge.diagnostics.ClientReports#diagnose}; 404 as {@link #of}. */
+    public Diagnosis diagnose(String client, Map<String, String> publication) {
+        return find(client, publication).as(new TypeReference<>() {});
+    }
+
+    /** Disconnects a client with 0x98, if it is connected; 404 as {@link #of}. */
+    public void disconnect(String client) {
+        change("POST", "/clients/disconnect", client);
+    }
+
+    /** As {@link #disconnect}, and discards its subscriptions and queued messages. */
+    public void endSession(String client) {
+        change("DELETE", "/clients", client);
+    }
+
+    private void change(String method, String path, String client) {
+        find(client, Map.of())
+                .edge()
+                .send(method, path, Map.of("id", client), authorization)
+                .join()
+                .requireOk();
+    }
+
+    private Answer find(String client, Map<String, String> more) {
+        Map<String, String> query = new HashMap<>(more);
+        query.put("id", client);
+        List<Answer> answers = askAll("/clients", query);
+        // a user's own client is refused with 403 by all edges but its own, which answers 200 or 400
+        Answer best = answers.stream()
+                .filter(answer -> answer.isOk() || answer.isRefusal())
+                .min(Comparator.comparingInt(Answer::status))
+                .orElseThrow(() -> new HttpStatusException(
+                        answers.stream().allMatch(answer -> answer.status() == 404) ? 404 : 502,
+                        "found no session of client '" + client + "'"
+                                + answers.stream()
+                                        .filter(answer -> answer.status() != 404)
+                                        .map(answer -> "; edge " + answer.edge().name() + ": " + answer.body())
+                                        .collect(Collectors.joining())));
+        best.requireOk();
+        return best;
+    }
+
+    /** Asks for the totals first, so that no edge sends more than its part of the page. */
+    private <T> Listing<T> list(String path, Map<String, String> query, Paging paging, TypeReference<Page<T>> type) {
+        Map<String, String> unreachable = new TreeMap<>();
+        Function<Answer, Page<T>> read = answer -> {
+            if (answer.isOk() || answer.isRefusal()) {
+                return answer.as(type);
+            }
+            unreachable.put(answer.edge().name(), answer.body());
+            return new Page<>(0, List.of());
+        };
+        List<CompletableFuture<Answer>> parts = new ArrayList<>();
+        int total = 0;
+        for (Answer counted : askAll(path, paged(query, new Paging(0, 0)))) {
+            int size = read.apply(counted).total();
+            Paging part = paging.within(total, size);
+            total += size;
+            if (part.limit() > 0) {
+                parts.add(counted.edge().send("GET", path, paged(query, part), authorization));
+            }
+        }
+        List<T> items = new ArrayList<>();
+        parts.forEach(part -> items.addAll(read.apply(part.join()).items()));
+        return new Listing<>(total, items, unreachable);
+    }
+
+    private static Map<String, String> paged(Map<String, String> query, Paging paging) {
+        Map<String, String> paged = new HashMap<>(query);
+        paged.put("offset", String.valueOf(paging.offset()));
+        paged.put("limit", String.valueOf(paging.limit()));
+        return paged;
+    }
+
+    private List<Answer> askAll(String path, Map<String, String> query) {
+        List<CompletableFuture<Answer>> asked = edges.stream()
+                .map(edge -> edge.send("GET", path, query, authorization))
+                .toList();
+        return asked.stream().map(CompletableFuture::join).toList();
+    }
+}

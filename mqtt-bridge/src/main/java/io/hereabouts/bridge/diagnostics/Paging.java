@@ -1,0 +1,43 @@
+package io.hereabouts.bridge.diagnostics;
+
+import io.hereabouts.schemas.ops.HttpStatusException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a list that is asked for.
+ *
+ * @param limit 0 to {@value #MAX_LIMIT}
+ */
+public record Paging(int offset, int limit) {
+
+    public static final int MAX_LIMIT = 1_000;
+    private static final int DEFAULT_LIMIT = 100;
+
+    /** @param total of the whole list */
+    public record Page<T>(int total, List<T> items) {}
+
+    /** @throws HttpStatusException 400, naming the query parameter that is out of range */
+    public static Paging parse(@Nullable String offset, @Nullable String limit) {
+        return new Paging(
+                offset == null ? 0 : number("offset", offset, 999_999_999),
+                limit == null ? DEFAULT_LIMIT : number("limit", limit, MAX_LIMIT));
+    }
+
+    private static int number(String name, String text, int max) {
+        if (!text.matches("\\d{1,9}") || Integer.parseInt(text) > max) {
+            throw new HttpStatusException(400, name + " is '" + text + "', expected 0 to " + max);
+        }
+        return Integer.parseInt(text);
+    }
+
+    /** What it asks of the {@code size} items that begin at index {@code start} of the whole list. */
+    public Paging within(int start, int size) {
+        int from = Math.max(0, offset - start);
+        return new Paging(from, Math.max(0, Math.min(size, offset + limit - start) - from));
+    }
+
+    <T> List<T> of(List<T> all) {
+        return all.stream().skip(offset).limit(limit).toList();
+    }
+}

@@ -1,0 +1,27 @@
+package io.hereabouts.schemas.ops;
+
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Answers one method and path of an {@link OpsEndpoint}. Thread-safe; may take a few seconds. */
+@FunctionalInterface
+public interface Route {
+
+    /**
+     * @param parameters of the query, decoded
+     * @param authorization the header
+     * @param address the IP address that it comes from
+     */
+    record Request(Map<String, String> parameters, @Nullable String authorization, String address) {}
+
+    /**
+     * Returns what is to be sent as JSON; null for 204.
+     *
+     * @throws HttpStatusException to refuse the request
+     * @throws IllegalArgumentException for 400
+     * @throws TimeoutException for 503
+     */
+    @Nullable
+    Object answer(Request request) throws TimeoutException;
+}
