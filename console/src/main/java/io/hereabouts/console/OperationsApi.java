@@ -6,7 +6,6 @@ import static io.javalin.http.HandlerType.GET;
 import static io.javalin.http.HandlerType.POST;
 
 import io.hereabouts.bridge.admin.EdgeClient;
-import io.hereabouts.bridge.admin.EdgeSummary;
 import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.bridge.diagnostics.Diagnosis;
@@ -16,6 +15,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.ops.EdgeSummary;
 import io.hereabouts.schemas.ops.HttpStatusException;
 import java.time.Clock;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.hereabouts.cli.admin;
 
 import io.hereabouts.bridge.admin.Edges;
-import io.hereabouts.bridge.diagnostics.ClientInfo;
 import io.hereabouts.bridge.diagnostics.Paging;
-import io.hereabouts.bridge.diagnostics.SubscriptionInfo;
+import io.hereabouts.schemas.ops.ClientInfo;
+import io.hereabouts.schemas.ops.SubscriptionInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

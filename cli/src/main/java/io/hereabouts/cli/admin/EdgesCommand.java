@@ -1,6 +1,6 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.admin.EdgeSummary;
+import io.hereabouts.schemas.ops.EdgeSummary;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;

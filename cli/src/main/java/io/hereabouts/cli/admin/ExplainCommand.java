@@ -2,7 +2,6 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.bridge.devices.RuleReport;
-import io.hereabouts.bridge.diagnostics.ClientInfo;
 import io.hereabouts.bridge.diagnostics.Diagnosis;
 import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.bridge.diagnostics.Explanation.Path;
@@ -17,6 +16,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.ops.ClientInfo;
 import io.hereabouts.schemas.ops.HttpStatusException;
 import io.hereabouts.schemas.settings.StackSettings;
 import java.time.Clock;

@@ -1,11 +1,9 @@
 package io.hereabouts.bridge.admin;
 
-import io.hereabouts.bridge.diagnostics.ClientInfo;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.diagnostics.Diagnosis;
 import io.hereabouts.bridge.diagnostics.Paging;
 import io.hereabouts.bridge.diagnostics.Paging.Page;
-import io.hereabouts.bridge.diagnostics.SubscriptionInfo;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
@@ -19,9 +17,12 @@ import io.hereabouts.bridge.session.SessionDirectory;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.ops.ClientInfo;
+import io.hereabouts.schemas.ops.EdgeSummary;
 import io.hereabouts.schemas.ops.HttpStatusException;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.Route;
+import io.hereabouts.schemas.ops.SubscriptionInfo;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

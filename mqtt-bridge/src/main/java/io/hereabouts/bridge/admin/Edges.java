@@ -2,14 +2,15 @@ package io.hereabouts.bridge.admin;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.hereabouts.bridge.admin.EdgeClient.Answer;
-import io.hereabouts.bridge.diagnostics.ClientInfo;
 import io.hereabouts.bridge.diagnostics.Diagnosis;
 import io.hereabouts.bridge.diagnostics.Paging;
 import io.hereabouts.bridge.diagnostics.Paging.Page;
-import io.hereabouts.bridge.diagnostics.SubscriptionInfo;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.EdgeRegistry;
+import io.hereabouts.schemas.ops.ClientInfo;
+import io.hereabouts.schemas.ops.EdgeSummary;
 import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.schemas.ops.SubscriptionInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,7 +64,8 @@ public final class Edges {
         return askAll("/edge", Map.of()).stream()
                 .map(answer -> answer.isOk() || answer.isRefusal()
                         ? answer.as(new TypeReference<EdgeSummary>() {})
-                        : EdgeSummary.unreachable(answer.edge(), answer.body()))
+                        : EdgeSummary.unreachable(
+                                answer.edge().name(), answer.edge().address(), answer.body()))
                 .toList();
     }
 

@@ -10,6 +10,8 @@ import io.hereabouts.bridge.session.SessionDirectory;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.ops.ClientInfo;
+import io.hereabouts.schemas.ops.SubscriptionInfo;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -84,7 +86,7 @@ public final class ClientReports {
             total += counts.get(i);
             if (part.limit() > 0) {
                 of(clients.get(i)).ifPresent(report -> part.of(report.subscriptions())
-                        .forEach(served -> items.add(SubscriptionInfo.of(served))));
+                        .forEach(served -> items.add(info(served))));
             }
         }
         return new Paging.Page<>(total, items);
@@ -173,5 +175,21 @@ public final class ClientReports {
                 ? Optional.empty()
                 : Optional.of(new ClientReport(
                         client, connected, served, outboxes.backlog(client), outboxes.lastDrop(client)));
+    }
+
+    private static SubscriptionInfo info(ClientReport.Served served) {
+        Subscription of = served.subscription();
+        boolean waits = of.isRouted() && !served.waitingFor().equals("nothing");
+        String waitingFor = of.constraint().isSuspended()
+                ? "it is suspended after a change of devices.file"
+                : waits ? served.waitingFor() : null;
+        return new SubscriptionInfo(
+                of.client(),
+                of.subscribed().text(),
+                of.options().qos(),
+                of.name().orElse(null),
+                of.constraint().properties(),
+                waitingFor == null,
+                waitingFor);
     }
 }

@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.diagnostics;
+package io.hereabouts.schemas.ops;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

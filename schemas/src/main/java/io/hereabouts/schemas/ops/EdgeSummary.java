@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.admin;
+package io.hereabouts.schemas.ops;
 
 import java.util.List;
 import java.util.Map;
@@ -36,10 +36,11 @@ public record EdgeSummary(
      */
     public record Field(String id, String uplink, boolean connected, @Nullable Long backlog) {}
 
-    static EdgeSummary unreachable(EdgeClient edge, String reason) {
+    /** @param http empty if the edge has no address */
+    public static EdgeSummary unreachable(String id, String http, String reason) {
         return new EdgeSummary(
-                edge.name(),
-                edge.address().isEmpty() ? null : edge.address(),
+                id,
+                http.isEmpty() ? null : http,
                 "unreachable",
                 List.of(reason),
                 null,
