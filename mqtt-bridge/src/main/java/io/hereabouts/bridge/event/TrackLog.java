@@ -90,7 +90,7 @@ final class TrackLog {
     }
 
     Events.Stored encode() {
-        Set<Track> changed = recent;
+        Collection<Track> changed = recent;
         if (changed == null
                 || logged + changed.size()
                         > 2L
@@ -99,7 +99,7 @@ final class TrackLog {
                                         .sum()) {
             pages.clear();
             logged = 0;
-            changed = tracks().collect(Collectors.toCollection(LinkedHashSet::new));
+            changed = tracks().toList();
         }
         if (changed.size() > MAX_RECENT
                 || changed.stream().mapToLong(Track::bytes).sum() >= PAGE_BYTES) {
@@ -107,9 +107,7 @@ final class TrackLog {
                 pages.put(nextPage++, page(rest));
             }
             logged += changed.size();
-            changed = new LinkedHashSet<>();
-        }
-        recent = changed;
+            changed = List.of(); } recent = new LinkedHashSet<>(changed);
         outdated = false;
         return new Events.Stored(
                 new StoredEvents(nextPage - pages.size(), pages.size(), ByteBuffer.wrap(page(changed.iterator()))),
@@ -148,11 +146,8 @@ final class TrackLog {
         long bytes = 0;
         while (bytes < PAGE_BYTES && tracks.hasNext()) {
             Track track = tracks.next();
-            List<StoredVisit> visits = track.visits.stream()
-                    .filter(visit -> !visit.fence().removed)
-                    .map(visit -> new StoredVisit(
-                            index.applyAsInt(visit.fence().subscription.name().orElseThrow()), visit.millis()))
-                    .toList();
+            List<StoredVisit> visits = new ArrayList<>(track.visits.size());
+for (Visit visit : track.visits) { if (!visit.fence().removed) { visits.add(new StoredVisit(index.applyAsInt(visit.fence().subscription.name().orElseThrow()), visit.millis())); } }
             stored.add(new StoredTrack(
                     index.applyAsInt(track.tracker.topicFilter.value()),
                     track.thing,
