@@ -97,7 +97,8 @@ final class Request {
                             : e.getPath().get(0).getFieldName()
                                     + ": is malformed or of the wrong type, see /api/openapi.json");
         } catch (JsonProcessingException e) {
-            throw new HttpStatusException(400, "body: is not JSON: " + e.getOriginalMessage().replaceAll("Source: [^;]*; ", ""));
+            throw new HttpStatusException(
+                    400, "body: is not JSON: " + e.getOriginalMessage().replaceAll("Source: [^;]*; ", ""));
         }
     }
 

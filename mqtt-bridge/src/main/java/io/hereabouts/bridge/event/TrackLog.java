@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +106,9 @@ final class TrackLog {
                 pages.put(nextPage++, page(rest));
             }
             logged += changed.size();
-            changed = List.of(); } recent = new LinkedHashSet<>(changed);
+            changed = List.of();
+        }
+        recent = new LinkedHashSet<>(changed);
         outdated = false;
         return new Events.Stored(
                 new StoredEvents(nextPage - pages.size(), pages.size(), ByteBuffer.wrap(page(changed.iterator()))),
@@ -147,7 +148,12 @@ final class TrackLog {
         while (bytes < PAGE_BYTES && tracks.hasNext()) {
             Track track = tracks.next();
             List<StoredVisit> visits = new ArrayList<>(track.visits.size());
-for (Visit visit : track.visits) { if (!visit.fence().removed) { visits.add(new StoredVisit(index.applyAsInt(visit.fence().subscription.name().orElseThrow()), visit.millis())); } }
+            for (Visit visit : track.visits) {
+                if (!visit.fence().removed) {
+                    visits.add(new StoredVisit(
+                            index.applyAsInt(visit.fence().subscription.name().orElseThrow()), visit.millis()));
+                }
+            }
             stored.add(new StoredTrack(
                     index.applyAsInt(track.tracker.topicFilter.value()),
                     track.thing,

@@ -47,11 +47,12 @@ public final class GeofenceCodec {
     private static final Pattern GEO_URI = Pattern.compile(
             "geo:([^,;]+),([^,;]+)(?:,([^,;]+))?(?:;crs=wgs84)?(?:;u=([^;]+))?(?:;(?!crs=|u=).*)?",
             Pattern.CASE_INSENSITIVE);
-    
-/** What nearly every fix has; a WKT reader takes several times as long for it. */
-private static final Pattern PLAIN_POINT = Pattern.compile("POINT ?\\((-?\\d{1,3}(?:\\.\\d{1,20})?) (-?\\d{1,2}(?:\\.\\d{1,20})?)\\)");
 
-private static final Pattern SPACES = Pattern.compile("\\s+");
+    /** What nearly every fix has; a WKT reader takes several times as long for it. */
+    private static final Pattern PLAIN_POINT =
+            Pattern.compile("POINT ?\\((-?\\d{1,3}(?:\\.\\d{1,20})?) (-?\\d{1,2}(?:\\.\\d{1,20})?)\\)");
+
+    private static final Pattern SPACES = Pattern.compile("\\s+");
     private static final GeometryFactory FACTORY = new GeometryFactory();
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -158,8 +159,11 @@ private static final Pattern SPACES = Pattern.compile("\\s+");
             return geoUri(bare);
         }
         Matcher plain = PLAIN_POINT.matcher(bare);
-if (plain.matches()) { return new ReportedLocation(new Location(Double.parseDouble(plain.group(1)), Double.parseDouble(plain.group(2)))); }
-if (!bare.startsWith("{") && !bare.toUpperCase(Locale.ROOT).contains("POINT")) {
+        if (plain.matches()) {
+            return new ReportedLocation(
+                    new Location(Double.parseDouble(plain.group(1)), Double.parseDouble(plain.group(2))));
+        }
+        if (!bare.startsWith("{") && !bare.toUpperCase(Locale.ROOT).contains("POINT")) {
             throw new IllegalArgumentException("expected POINT (lon lat), a GeoJSON Point or geo:lat,lon");
         }
         if (geometry(bare) instanceof Point point && !point.isEmpty()) {
