@@ -18,7 +18,9 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.ops.HttpStatusException;
 import io.javalin.http.Context;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -70,6 +72,10 @@ final class Request {
 
     /** A query parameter; empty if it is absent. */
     String query(String name) {
+        // Javalin leaves out what it cannot decode
+        parsed(
+                "query",
+                () -> URLDecoder.decode(Objects.requireNonNullElse(http.queryString(), ""), StandardCharsets.UTF_8));
         return Objects.requireNonNullElse(http.queryParam(name), "");
     }
 
