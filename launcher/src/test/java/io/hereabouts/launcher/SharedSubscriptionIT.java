@@ -99,7 +99,7 @@ class SharedSubscriptionIT {
 
     @Test
     void shouldDeliverEachToOneMemberWhileMembersComeAndGo() throws Exception {
-        double before = stack.count("hereabouts.edge.rerouted", "to", "edge");
+        double before = stack.count("hereabouts.edge.rerouted");
         GroupMember east1 =
                 member(stack.east, "come-east-1", 0).subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared");
         GroupMember east2 =
@@ -133,7 +133,7 @@ class SharedSubscriptionIT {
         int disorder = all.stream().mapToInt(m -> m.outOfOrder("shared")).sum();
         assertThat(disorder)
                 .as("only what was rerouted may come behind later ones")
-                .isLessThanOrEqualTo((int) (stack.count("hereabouts.edge.rerouted", "to", "edge") - before));
+                .isLessThanOrEqualTo((int) (stack.count("hereabouts.edge.rerouted") - before));
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(west1.numbers("own")).hasSize(sent));
         assertThat(west1.numbers("own")).doesNotHaveDuplicates();
