@@ -194,7 +194,7 @@ public final class Mft implements Protocol {
         for (Route route : routes.values()) {
             boolean isBelow = route.attachment != Route.Attachment.NONE || tree.isChild(route.next);
             (isBelow ? children : others).put(route.subscriber, route.stamp);
-            if (!isBelow && route.next.equals(former)) {
+            if (!isBelow && (route.next.equals(former) || route.next.equals(id))) {
                 route.leadTo(parent);
             }
         }
@@ -229,6 +229,10 @@ public final class Mft implements Protocol {
         });
         migration.others().forEach((subscriber, stamp) -> {
             Route route = route(subscriber);
+            // After a split, each would take the other for the way to the lost part. The leader queues for that.
+            if (route.next.equals(from) && tree.leader().equals(id)) {
+                route.leadTo(id);
+            }
             if (route.stamp.t() != stamp.t()) {
                 network.send(
                         from,
@@ -266,7 +270,7 @@ public final class Mft implements Protocol {
         }
         Set<String> hops = new LinkedHashSet<>();
         for (Route route : routes.values()) {
-            if (route.next.equals(from) || !Filter.anyMatches(route.filters, publication)) {
+            if ((route.next.equals(from) && !from.equals(id)) || !Filter.anyMatches(route.filters, publication)) {
                 continue;
             }
             if (!isReachable(route)) {

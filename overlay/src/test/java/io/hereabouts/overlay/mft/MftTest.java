@@ -156,19 +156,22 @@ class MftTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void shouldDeliverWhatWasQueuedOnBothSidesOfASplit(int seed) {
-        SimulatedGroup group = group(seed, "b1", "b2", "b3", "b4");
+        SimulatedGroup group = group(seed, "b1", "b2", "b3", "b4", "b5");
         group.nodes.values().forEach(node -> node.protocol.subscribe("at " + node.id, Set.of(ALL)));
-        group.link("b1", "b2", "b3", "b4");
-        group.run(8_000);
-        group.cut("b2", "b3");
+        // where the leaders are decides which links turn round
+        List<String> chain = new ArrayList<>(group.nodes.keySet());
+        Collections.shuffle(chain, new Random(31L * seed));
+        group.link(chain.toArray(String[]::new));
+        group.run(25_000);
+        group.cut(chain.get(1), chain.get(2));
         List<Entry> published = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             published.add(group.any().publish("t"));
             group.run(1_000);
         }
-        assertThat(broker(group, "b4").leader()).isEqualTo("b3");
+        assertThat(broker(group, chain.get(4)).leader()).isEqualTo(Collections.min(chain.subList(2, 5)));
 
-        group.link("b2", "b3");
+        group.link(chain.get(1), chain.get(2));
         group.run(15_000);
 
         group.nodes.values().forEach(node -> assertThat(Stream.concat(
