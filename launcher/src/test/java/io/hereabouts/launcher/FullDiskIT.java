@@ -82,11 +82,12 @@ class FullDiskIT {
             assertThat(ack.code()).isEqualTo(QUOTA_EXCEEDED);
             assertThat(ack.reason()).contains("Kafka");
         });
+        await().atMost(SOON).untilAsserted(() -> assertThat(NotReady.reasons(health))
+                .anyMatch(reason -> reason.startsWith("edge: Kafka does not answer")));
         CompletableFuture<Ack> once = subscriber.publish(exact, "exact", 2, 100);
         MqttTestClient next = started.add(MqttTestClient.connected(port, "next"));
         assertThat(subscriber.publish(next, "next").join().code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(next.isConnected()).as("refused by a PUBACK").isTrue();
-        assertThat(NotReady.reasons(health)).anyMatch(reason -> reason.startsWith("edge: Kafka does not answer"));
         assertThat(once).as("no PUBREC").isNotDone();
 
         disk.enlarge();
