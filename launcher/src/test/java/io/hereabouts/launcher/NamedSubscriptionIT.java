@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NamedSubscriptionIT {
 
     private static final String IN = "hereabouts/in/";
+    private static final String SPEED_60 = "{\"speed\":60}";
     private static final String PARIS = "POINT (2.36 48.88)";
     private static final String FRANKFURT = "POINT (8.66 50.11)";
     private static final String IN_PARIS = "{geofence: 'CIRCLE (2.36 48.88, 1000)'}";
@@ -177,6 +178,45 @@ class NamedSubscriptionIT {
         client.publish("bridged/1", QOS_1, "{\"speed\":60}");
 
         awaitReceived(client, IN + "fast/bridged/1={\"speed\":60}");
+    }
+
+    @Test
+    void shouldFilterPlainMessagesByContent() {
+        run("mosquitto_pub", "-t", "plain/0", "-r", "-m", SPEED_60);
+        assertThat(run("mosquitto_sub", "-t", IN + "fast/plain/#", "-C", "1", "-W", "30", "-F", "%r %t"))
+                .isEqualToIgnoringNewLines("1 " + IN + "fast/plain/0");
+        MqttTestClient client = stack.subscriber(open.port(), IN + "fast/plain/1");
+        client.subscribe("plain/1", QOS_1);
+
+        client.publish("plain/1", QOS_1, "slow");
+        client.publish("plain/1", QOS_1, SPEED_60);
+
+        awaitReceived(client, "plain/1=slow", "plain/1=" + SPEED_60, IN + "fast/plain/1=" + SPEED_60);
+    }
+
+    @Test
+    void shouldFollowANameThatBecomesAContentFilterAndCeasesToBeOne() throws IOException {
+        define("turning", IN_PARIS);
+        MqttTestClient client = stack.client(open.port(), "turning");
+        await().until(() -> FieldStack.subscribe(client, IN + "turning/turn").code() == 1);
+        client.subscribe("end", QOS_1);
+
+        define("turning", "{content-filter: 'payload.speed > 50'}");
+        await().until(() -> {
+            client.publish("turn", QOS_1, SPEED_60);
+            return !client.received().isEmpty();
+        });
+        assertThat(client.received()).map(each -> each.getTopic().toString()).containsOnly(IN + "turning/turn");
+
+        define("turning", IN_FRANKFURT);
+        awaitServed(open, "turning", NamedSubscriptionIT::isInFrankfurt);
+        await().untilAsserted(() -> {
+            client.received().clear();
+            client.publish("turn", QOS_1, SPEED_60);
+            client.publish("end", QOS_1, "end");
+            await().until(() -> client.payloads().contains("end"));
+            assertThat(client.payloads()).containsExactly("end");
+        });
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
 import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.TimeBudget;
+import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.schemas.avro.NameKind;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +31,8 @@ import java.util.stream.Stream;
 /**
  * Applies a client's content filters to the messages that HiveMQ delivers itself: those without entity and location.
  * HiveMQ has a subscription with nothing but a content filter under its plain topic filter, and each copy is tested on
- * its way out. The interceptor is added only to connections that need it. Thread-safe.
+ * its way out. A named subscription gets a copy of its own, which passes HiveMQ's queue again and then gets its prefix.
+ * The interceptor is added only to connections that need it. Thread-safe.
  */
 final class ContentFilterInterceptor implements PublishOutboundInterceptor {
 
@@ -112,19 +115,36 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
     @Override
     public void onOutboundPublish(PublishOutboundInput input, PublishOutboundOutput output) {
         PublishPacket publish = input.getPublishPacket();
+        if (publish.getTopic().startsWith(HiddenTopics.FILTERED)) {
+            String topic = publish.getTopic().substring(HiddenTopics.FILTERED.length());
+            output.getPublishPacket().setTopic(topic);
+            identify(
+                    subscriptions()
+                            .filter(each -> each.constraint().isByTopic()
+                                    && each.subscribed().topicFilter().matches(topic))
+                            .toList(),
+                    output);
+            return;
+        }
         UserPropertyNames names = runtime.config().names();
         // the edge has tested its own, and only they have such properties
         if (publish.getUserProperties().asList().stream()
                 .anyMatch(property -> PublicationRecords.reserved(names).contains(property.getName()))) {
             return;
         }
-        List<Subscription> matching = Stream.concat(requested.stream(), served.stream())
+        List<Subscription> matching = subscriptions()
                 .filter(each -> each.topicFilter().matches(publish.getTopic()))
                 .toList();
         if (matching.stream().noneMatch(Subscription::isConstrained)) {
             return;
         }
-        List<Subscription> passed = test(matching, publish);
+        Map<Boolean, List<Subscription>> byTopic = test(matching, publish).stream()
+                .collect(Collectors.partitioningBy(each -> each.constraint().isByTopic()));
+        // the copies of one that is sent again are queued already
+        if (!publish.getDupFlag()) {
+            queueCopies(byTopic.getOrDefault(true, List.of()), publish);
+        }
+        List<Subscription> passed = byTopic.getOrDefault(false, List.of());
         if (passed.isEmpty()) {
             output.preventPublishDelivery();
             return;
@@ -137,6 +157,26 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
                         .addUserProperty(
                                 name.kind() == NameKind.GEOFENCE_ID ? names.geofenceId() : names.neighborhoodId(),
                                 name.value()));
+        identify(passed, output);
+    }
+
+    private Stream<Subscription> subscriptions() {
+        return Stream.concat(requested.stream(), served.stream());
+    }
+
+    /** One for each name, at the highest QoS of its subscriptions. */
+    private void queueCopies(List<Subscription> named, PublishPacket publish) {
+        named.stream()
+                .collect(Collectors.toMap(
+                        each -> each.name().orElseThrow(), each -> each.options().qos(), Math::max))
+                .forEach((prefix, qos) -> broker.queueCopy(
+                        client,
+                        publish,
+                        prefix + "/" + publish.getTopic(),
+                        Math.min(qos, publish.getQos().getQosNumber())));
+    }
+
+    private static void identify(List<Subscription> passed, PublishOutboundOutput output) {
         output.getPublishPacket()
                 .setSubscriptionIdentifiers(passed.stream()
                         .flatMap(each -> Stream.ofNullable(each.options().identifier()))

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.hivemq;
 import com.hivemq.extension.sdk.api.client.parameter.Listener;
 import com.hivemq.extension.sdk.api.packets.general.Qos;
 import com.hivemq.extension.sdk.api.packets.publish.PayloadFormatIndicator;
+import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
 import com.hivemq.extension.sdk.api.services.Services;
 import com.hivemq.extension.sdk.api.services.admin.AdminService;
 import com.hivemq.extension.sdk.api.services.builder.Builders;
@@ -60,6 +61,7 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
     private static final Logger LOG = LoggerFactory.getLogger(HiveMqBroker.class);
 
     private static final Subscription.Options MARKER = new Subscription.Options(0, false, false, 0, null);
+    private static final Subscription.Options UNCHANGED = new Subscription.Options(2, false, true, 0, null);
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
     private record Sdk(
@@ -133,6 +135,15 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
                 .thenApply(result -> result == PublishToClientResult.SUCCESSFUL);
     }
 
+    /** Queues a copy of a message for one client, below {@link HiddenTopics#FILTERED}. Calls keep their order. */
+    void queueCopy(String client, PublishPacket publish, String topic, int qos) {
+        var copy = Builders.publish()
+                .fromPublish(publish)
+                .topic(HiddenTopics.FILTERED + topic)
+                .qos(Qos.valueOf(qos));
+        var unused = sdk().publisher().publishToClient(copy.build(), client);
+    }
+
     /** Completes when the client is disconnected. */
     CompletionStage<Boolean> disconnect(String client, ReasonCode reasonCode, String reason) {
         return sdk().clients().disconnectClient(client, false, ReasonCodes.disconnect(reasonCode), reason);
@@ -183,7 +194,7 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
                     subscription.options(),
                     (one, other) -> one.qos() < other.qos() ? other : one);
             if (subscription.constraint().isContentOnly()) {
-                options.put(HiddenTopics.FILTERED, MARKER);
+                options.put(HiddenTopics.FILTERED + "#", UNCHANGED);
             }
         }
         Set<TopicSubscription> wanted = new HashSet<>();

@@ -140,8 +140,7 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
     public void accept(boolean sessionPresent, ReceivedPublishes received) {
         connection.acl().ifPresent(acl -> edge.out().named().admitted(connection.client, acl));
         var location = new ConnectionLocation(edge.runtime(), edge.out().subscriptions(), connection);
-        var unused =
-                connection.contentFilters().update(edge.out().subscriptions().table());
+        subscriptionsChanged();
         PublishIntake intake = new InboundPublishes(edge, connection, received, location);
         pipeline.accept(
                 sessionPresent,
@@ -165,6 +164,12 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
             connection.denied(edge.security().audit(), "connection", "takeover", reason);
         }
         pipeline.endSession(code, reason, resumed && connection.hasDelayedPlainWill);
+    }
+
+    @Override
+    public void subscriptionsChanged() {
+        var unused =
+                connection.contentFilters().update(edge.out().subscriptions().table());
     }
 
     @Override

@@ -63,6 +63,9 @@ public interface ClientConnection extends Link {
      */
     void takenOver(ReasonCode code, String reason, boolean resumed);
 
+    /** Its subscriptions have changed, though not by a packet of its own. */
+    void subscriptionsChanged();
+
     /** Takes no more PUBLISH packets, and ends the connection once those before are acknowledged. */
     void drain();
 }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.interest.EdgeId;
@@ -239,6 +240,22 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
             waiters.add(new Waiter(edge.now() + Connects.OPTIONAL_MILLIS, stored));
         }
         return stored;
+    }
+
+    @Override
+    public void replaced(Subscription before) {
+        String client = before.client();
+        ClientConnection connection =
+                session(client).map(session -> session.connection).orElse(null);
+        if (connection != null) {
+            connection.subscriptionsChanged();
+            return;
+        }
+        List<Subscription> now = List.copyOf(features.subscriptions().table().ofClient(client));
+        if (now.stream().noneMatch(each -> each.brokerFilter().equals(before.brokerFilter()))) {
+            broker.unsubscribe(client, List.of(before));
+            broker.prepare(client, false, now);
+        }
     }
 
     /** To be called every {@link EdgeRuntime#TICK}. */

@@ -137,7 +137,7 @@ public record Constraint(@Nullable Name id, NeighborhoodId neighborhood, String 
 
     /** Whether it has nothing but a content filter, so that messages without entity and location can match. */
     public boolean isContentOnly() {
-        return contentFilter() != null && geofence() == null && descriptor.isEmpty() && !isByTopic();
+        return contentFilter() != null && geofence() == null && descriptor.isEmpty();
     }
 
     /** Whether it was subscribed by a prefix of the topic filter, which its copies have before their topic names. */

@@ -35,8 +35,11 @@ public final class HiddenTopics {
     /** A topic filter on which nobody publishes; it marks a session of the broker that Kafka has, or had. */
     public static final String STORED = ROOT + "stored";
 
-    /** Another such; it marks a session of the broker whose plain topic filters include some with a content filter. */
-    public static final String FILTERED = ROOT + "filtered";
+    /**
+     * Prefix under which the broker queues, for one client, the copy of a plain message for a named subscription. Every
+     * session of the broker with a content filter on a plain topic filter subscribes to all below it, which marks it.
+     */
+    public static final String FILTERED = ROOT + "filtered/";
 
     private static final String NEIGHBORHOODS = ROOT + "n/";
 

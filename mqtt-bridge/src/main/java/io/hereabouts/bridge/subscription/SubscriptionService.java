@@ -37,6 +37,9 @@ public final class SubscriptionService {
 
         /** Completes when Kafka has the client's session as it is now, or does not answer in time. */
         CompletableFuture<Void> store(String client);
+
+        /** The edge has replaced this subscription by itself, so that the broker's topic filters have to follow. */
+        void replaced(Subscription before);
     }
 
     private final EdgeRuntime runtime;
@@ -170,7 +173,10 @@ public final class SubscriptionService {
                     served.client(),
                     List.of(filter),
                     index -> served.equals(table().get(served.key())),
-                    () -> done.complete(decided));
+                    () -> {
+                        sessions.replaced(served);
+                        done.complete(decided);
+                    });
             return done;
         });
     }
@@ -178,6 +184,7 @@ public final class SubscriptionService {
     /** Makes a subscription match nothing, at once. For the edge's thread. */
     public void suspend(Subscription served) {
         subscriptions.restore(served.with(served.constraint().suspended()), runtime.now());
+        sessions.replaced(served);
         var unused = sessions.store(served.client());
     }
 

@@ -172,6 +172,9 @@ final class SimulatedClient {
         }
 
         @Override
+        public void subscriptionsChanged() {}
+
+        @Override
         public Remote remote() {
             return new Remote("", "", "5.0");
         }
