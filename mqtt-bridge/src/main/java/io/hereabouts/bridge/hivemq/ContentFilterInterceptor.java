@@ -4,6 +4,7 @@ import com.hivemq.extension.sdk.api.client.ClientContext;
 import com.hivemq.extension.sdk.api.interceptor.publish.PublishOutboundInterceptor;
 import com.hivemq.extension.sdk.api.interceptor.publish.parameter.PublishOutboundInput;
 import com.hivemq.extension.sdk.api.interceptor.publish.parameter.PublishOutboundOutput;
+import com.hivemq.extension.sdk.api.packets.general.Qos;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
 import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
@@ -140,11 +141,11 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
         }
         Map<Boolean, List<Subscription>> byTopic = test(matching, publish).stream()
                 .collect(Collectors.partitioningBy(each -> each.constraint().isByTopic()));
-        // the copies of one that is sent again are queued already
-        if (!publish.getDupFlag()) {
+        List<Subscription> passed = byTopic.getOrDefault(false, List.of());
+        // one that was sent before has its copies queued, and QoS 2 allows no second
+        if (!publish.getDupFlag() || passed.isEmpty() || publish.getQos() != Qos.EXACTLY_ONCE) {
             queueCopies(byTopic.getOrDefault(true, List.of()), publish);
         }
-        List<Subscription> passed = byTopic.getOrDefault(false, List.of());
         if (passed.isEmpty()) {
             output.preventPublishDelivery();
             return;

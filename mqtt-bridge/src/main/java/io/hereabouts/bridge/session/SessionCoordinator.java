@@ -245,17 +245,13 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     @Override
     public void replaced(Subscription before) {
         String client = before.client();
-        ClientConnection connection =
-                session(client).map(session -> session.connection).orElse(null);
-        if (connection != null) {
-            connection.subscriptionsChanged();
-            return;
-        }
         List<Subscription> now = List.copyOf(features.subscriptions().table().ofClient(client));
         if (now.stream().noneMatch(each -> each.brokerFilter().equals(before.brokerFilter()))) {
             broker.unsubscribe(client, List.of(before));
-            broker.prepare(client, false, now);
         }
+        session(client)
+                .map(session -> session.connection)
+                .ifPresentOrElse(ClientConnection::subscriptionsChanged, () -> broker.prepare(client, false, now));
     }
 
     /** To be called every {@link EdgeRuntime#TICK}. */
