@@ -1,5 +1,6 @@
 package io.hereabouts.router;
 
+import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.model.index.FilterIndex;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -151,11 +152,7 @@ final class FilterLoads implements AutoCloseable {
                 1,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                task -> {
-                    Thread thread = new Thread(task, "hereabouts-router-load");
-                    thread.setDaemon(true);
-                    return thread;
-                },
+                DaemonThreads.named("hereabouts-router-load"),
                 new ThreadPoolExecutor.DiscardPolicy());
         pool.allowCoreThreadTimeOut(true);
         return pool;

@@ -1,5 +1,6 @@
 package io.hereabouts.router;
 
+import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.HealthCheck;
@@ -35,11 +36,7 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
     private final Admin admin;
     private final EdgeLiveness liveness;
     private final Map<EdgeId, EdgeTopic> topics = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService checks = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "hereabouts-router-edges");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService checks = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-router-edges"));
 
     KafkaEdgeTopics(RouterConfig config) {
         this.catalogue = config.topics();

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.config;
 
+import io.hereabouts.schemas.ops.DaemonThreads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,11 +71,7 @@ public final class WatchedFile<T> implements AutoCloseable {
         } catch (InvalidFileException e) {
             throw new IllegalStateException(setting + " " + path + ": " + e.getMessage(), e);
         }
-        this.timer = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "hereabouts-" + setting);
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-" + setting));
         long millis = interval.toMillis();
         var unused = timer.scheduleWithFixedDelay(this::reloadIfChanged, millis, millis, TimeUnit.MILLISECONDS);
     }

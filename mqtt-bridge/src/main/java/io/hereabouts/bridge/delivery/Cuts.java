@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.schemas.kafka.Generation;
@@ -53,7 +54,7 @@ final class Cuts implements AutoCloseable {
                 1,
                 TimeUnit.MINUTES,
                 new ArrayBlockingQueue<>(1),
-                task -> EdgeLoop.daemon(task, runtime.clientId("cuts")),
+                DaemonThreads.named(runtime.clientId("cuts")),
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.schemas.ops.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,8 +28,8 @@ public final class EdgeLoop implements Executor, AutoCloseable {
 
     /** Starts a thread of this name. */
     public EdgeLoop(String name) {
-        thread = Executors.newSingleThreadExecutor(task -> daemon(task, name));
-        timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, name + "-timer"));
+        thread = Executors.newSingleThreadExecutor(DaemonThreads.named(name));
+        timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(name + "-timer"));
     }
 
     /** Runs the task every interval, unless the last run is still waiting for its turn. */
@@ -83,13 +84,6 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("Unexpected error on the edge's thread; continuing", e);
         }
-    }
-
-    /** A thread that does not keep the JVM alive; not started. */
-    public static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.security;
 
+import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.bridge.config.SecuritySettings;
 import io.hereabouts.bridge.config.WatchedFile;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -31,11 +32,7 @@ public final class AccessControl implements AutoCloseable {
     private final WatchedFile<Policy> file;
     private final AuthenticationExecutor executor = new AuthenticationExecutor();
     private final LoginRateLimiter failures = new LoginRateLimiter();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "hereabouts-access-timer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-access-timer"));
     private final InstantSource clock;
 
     private AccessControl(

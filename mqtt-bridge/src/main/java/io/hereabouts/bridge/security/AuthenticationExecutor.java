@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.security;
 
+import io.hereabouts.schemas.ops.DaemonThreads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,11 +27,7 @@ final class AuthenticationExecutor implements AutoCloseable {
 
     AuthenticationExecutor() {
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        this.threads = new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, newestFirst(), task -> {
-            Thread thread = new Thread(task, "hereabouts-access");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.threads = new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, newestFirst(), DaemonThreads.named("hereabouts-access"));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.security;
 
+import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.bridge.neighborhood.MembershipCache;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.model.entity.Category;
@@ -34,11 +35,7 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
     private final Set<TopicFollower> followers = new HashSet<>();
 
     /** Loads entities for a changed security file: that may take long, and the file may change again meanwhile. */
-    private final ScheduledExecutorService loader = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "hereabouts-access-entities");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService loader = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-access-entities"));
 
     private volatile @Nullable EntityReader entities;
     private volatile @Nullable MembershipCache members;

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
@@ -71,7 +72,7 @@ public final class SessionTopic implements SessionStore {
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, Integer.MAX_VALUE);
         KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings);
         ExecutorService thread =
-                Executors.newSingleThreadExecutor(task -> EdgeLoop.daemon(task, runtime.clientId("commits")));
+                Executors.newSingleThreadExecutor(DaemonThreads.named(runtime.clientId("commits")));
         runtime.own(() -> {
             thread.shutdownNow();
             producer.close(Duration.ZERO);
