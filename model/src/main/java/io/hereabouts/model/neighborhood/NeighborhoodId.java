@@ -1,5 +1,6 @@
 package io.hereabouts.model.neighborhood;
 
+import io.hereabouts.model.text.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -51,12 +52,7 @@ public record NeighborhoodId(String value) implements Comparable<NeighborhoodId>
 
     /** The id of the neighborhood with this canonical text, see {@link NeighborhoodDescriptor#canonicalText()}. */
     public static NeighborhoodId ofCanonical(String canonicalText) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(canonicalText.getBytes(StandardCharsets.UTF_8));
-            return new NeighborhoodId(HexFormat.of().formatHex(Arrays.copyOf(hash, 16)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return new NeighborhoodId(Sha256.hex(canonicalText).substring(0, DIGITS));
     }
 
     /** The id of the region with this handle. */

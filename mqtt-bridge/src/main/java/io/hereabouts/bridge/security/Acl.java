@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.security;
 
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
@@ -113,12 +114,7 @@ public final class Acl {
                                 user.stream()),
                         Canonical.text("publishing", publishing.stream().map(Publish::canonical)),
                         Canonical.text("subscribing", subscribing.stream().map(Subscribe::canonical))));
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return Sha256.hex(text);
     }
 
     /** Whether the client may be a field edge. */

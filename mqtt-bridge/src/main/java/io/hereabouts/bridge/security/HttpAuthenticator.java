@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.security;
 
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.bridge.runtime.LruCache;
 import io.hereabouts.bridge.security.AuthenticationResult.Admitted;
 import io.hereabouts.bridge.security.AuthenticationResult.Denied;
@@ -181,12 +182,6 @@ public final class HttpAuthenticator {
     }
 
     private String digest(String authorization) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256")
-                            .digest((salt + authorization).getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Sha256.hex(salt + authorization);
     }
 }

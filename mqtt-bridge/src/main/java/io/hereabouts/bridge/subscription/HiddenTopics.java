@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
@@ -46,13 +47,7 @@ public final class HiddenTopics {
      * The hidden topic filter or topic name for a neighborhood-id of a client; names that MQTT allows have no U+0000.
      */
     public static String hide(String client, String neighborhoodId, String topic) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256")
-                    .digest((client + "\0" + neighborhoodId).getBytes(StandardCharsets.UTF_8));
-            return NEIGHBORHOODS + HexFormat.of().formatHex(Arrays.copyOf(hash, 16)) + "/" + topic;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return NEIGHBORHOODS + Sha256.hex(client + "\0" + neighborhoodId).substring(0, 32) + "/" + topic;
     }
 
     /** The same for a shared subscription, which must not have the topic filter of one that is not shared. */

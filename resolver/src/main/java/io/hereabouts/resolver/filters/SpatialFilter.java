@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.filters;
 
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.resolver.world.Footprint;
 import io.hereabouts.resolver.world.Resolution;
@@ -107,8 +108,7 @@ record SpatialFilter(
     }
 
     private static long digest(List<Slice> slices) {
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+        MessageDigest sha256 = Sha256.newDigest();
             for (Slice slice : slices) {
                 sha256.update(ByteBuffer.allocate(2 * Integer.BYTES)
                         .putInt(slice.partition())
@@ -117,9 +117,7 @@ record SpatialFilter(
                 sha256.update(slice.ids().duplicate());
             }
             return ByteBuffer.wrap(sha256.digest()).getLong() | 1;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        
     }
 
     /** The partitions that hold a slice. */

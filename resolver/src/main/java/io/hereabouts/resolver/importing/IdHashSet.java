@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.importing;
 
+import io.hereabouts.model.text.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -11,19 +12,11 @@ import java.security.NoSuchAlgorithmException;
  */
 final class IdHashSet {
 
-    private final MessageDigest sha256;
+    private final MessageDigest sha256 = Sha256.newDigest();
     /** Open addressing, at most half full; 0 is an empty place. */
     private long[] slots = new long[1024];
 
     private int size;
-
-    IdHashSet() {
-        try {
-            sha256 = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
-    }
 
     /** False if the id was there before. */
     boolean add(String id) {
