@@ -8,21 +8,17 @@ import org.apache.avro.Schema;
  */
 final class ClaimedLengths {
 
-    private final byte[] bytes;
-    private int at;
+    private final AvroCursor in;
 
-    private ClaimedLengths(byte[] bytes, int from) {
-        this.bytes = bytes;
-        this.at = from;
+private ClaimedLengths(AvroCursor in) {
+this.in = in;
     }
 
     /** @throws UndecodableException if the bytes from {@code from} on are not, to the last, a datum of the schema */
     static void check(Schema schema, byte[] bytes, int from) throws UndecodableException {
-        ClaimedLengths walk = new ClaimedLengths(bytes, from);
-        walk.over(schema);
-        if (walk.at != bytes.length) {
-            throw new UndecodableException((bytes.length - walk.at) + " bytes left over after a " + schema.getName());
-        }
+        AvroCursor in = new AvroCursor(bytes, from);
+new ClaimedLengths(in).over(schema);
+in.requireEnd(schema.getName());
     }
 
     private void over(Schema schema) throws UndecodableException {
@@ -32,20 +28,15 @@ final class ClaimedLengths {
                     over(field.schema());
                 }
             }
-            case INT -> {
-                long value = varint();
-                if (value != (int) value) {
-                    throw new UndecodableException("int of " + value);
-                }
-            }
-            case LONG, ENUM -> varint();
-            case BOOLEAN -> skip(1);
-            case FLOAT -> skip(Float.BYTES);
-            case DOUBLE -> skip(Double.BYTES);
-            case FIXED -> skip(schema.getFixedSize());
-            case STRING, BYTES -> skip(varint());
+            case INT -> in.nextInt();
+            case LONG, ENUM -> in.nextLong();
+            case BOOLEAN -> in.skip(1);
+            case FLOAT -> in.skip(Float.BYTES);
+            case DOUBLE -> in.skip(Double.BYTES);
+            case FIXED -> in.skip(schema.getFixedSize());
+            case STRING, BYTES -> in.skip(in.nextLong());
             case UNION -> {
-                long index = varint();
+                long index = in.nextLong();
                 if (index < 0 || index >= schema.getTypes().size()) {
                     throw new UndecodableException("branch " + index + " of a union");
                 }
@@ -58,44 +49,22 @@ final class ClaimedLengths {
     }
 
     private void elements(Schema element, boolean named) throws UndecodableException {
-        for (long count = varint(); count != 0; count = varint()) {
+        for (long count = in.nextLong(); count != 0; count = in.nextLong()) {
             if (count < 0) {
                 // a block that says how many bytes it has
                 count = -count;
-                varint();
+                in.nextLong();
             }
             // no element of ours has less than a byte
-            if (count < 0 || count > bytes.length - at) {
-                throw new UndecodableException("list of " + count + " elements in " + (bytes.length - at) + " bytes");
+            if (count < 0 || count > in.remaining()) {
+                throw new UndecodableException("list of " + count + " elements in " + in.remaining() + " bytes");
             }
             for (long i = 0; i < count; i++) {
                 if (named) {
-                    skip(varint());
+                    in.skip(in.nextLong());
                 }
                 over(element);
             }
         }
-    }
-
-    private void skip(long count) throws UndecodableException {
-        if (count < 0 || count > bytes.length - at) {
-            throw new UndecodableException(count + " bytes claimed, " + (bytes.length - at) + " are there");
-        }
-        at += (int) count;
-    }
-
-    private long varint() throws UndecodableException {
-        long zigzag = 0;
-        for (int shift = 0; shift < 64; shift += 7) {
-            if (at == bytes.length) {
-                throw new UndecodableException("ends within a number");
-            }
-            byte b = bytes[at++];
-            zigzag |= (long) (b & 0x7f) << shift;
-            if (b >= 0) {
-                return (zigzag >>> 1) ^ -(zigzag & 1);
-            }
-        }
-        throw new UndecodableException("number of more than ten bytes");
     }
 }

@@ -1,0 +1,66 @@
+package io.hereabouts.schemas.record;
+
+import java.nio.ByteBuffer;
+
+/** A position in Avro binary that never passes its end, whatever lengths the bytes claim. Not thread-safe. */
+final class AvroCursor {
+
+    private static final int MOST_BYTES_OF_INT = 5;
+
+    private final byte[] bytes;
+    private int at;
+
+    AvroCursor(byte[] bytes, int from) {
+        this.bytes = bytes;
+        this.at = from;
+    }
+
+    int remaining() {
+        return bytes.length - at;
+    }
+
+    long nextLong() throws UndecodableException {
+        long zigzag = 0;
+        for (int shift = 0; shift < Long.SIZE; shift += 7) {
+            if (at == bytes.length) {
+                throw new UndecodableException("ends within a number");
+            }
+            byte b = bytes[at++];
+            zigzag |= (long) (b & 0x7f) << shift;
+            if (b >= 0) {
+                return (zigzag >>> 1) ^ -(zigzag & 1);
+            }
+        }
+        throw new UndecodableException("number of more than ten bytes");
+    }
+
+    int nextInt() throws UndecodableException {
+        int from = at;
+        long value = nextLong();
+        if (value != (int) value || at - from > MOST_BYTES_OF_INT) {
+            throw new UndecodableException("int of " + value + " in " + (at - from) + " bytes");
+        }
+        return (int) value;
+    }
+
+    /** A view, not a copy. */
+    ByteBuffer nextBytes() throws UndecodableException {
+        long length = nextLong();
+        skip(length);
+        return ByteBuffer.wrap(bytes, at - (int) length, (int) length);
+    }
+
+    void skip(long count) throws UndecodableException {
+        if (count < 0 || count > remaining()) {
+            throw new UndecodableException(count + " bytes claimed, " + remaining() + " are there");
+        }
+        at += (int) count;
+    }
+
+    /** @param datum the name of what has been read */
+    void requireEnd(String datum) throws UndecodableException {
+        if (remaining() != 0) {
+            throw new UndecodableException(remaining() + " bytes left over after a " + datum);
+        }
+    }
+}
