@@ -1,5 +1,6 @@
 package io.hereabouts.cli.run;
 
+import org.apache.kafka.common.utils.Utils;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.launcher.EmbeddedStack;
@@ -94,7 +95,7 @@ public final class DemoCommand implements Callable<Integer> {
             throw new FailedException(String.valueOf(e.getMessage()));
         } finally {
             try {
-                delete(directory);
+                Utils.delete(directory.toFile());
             } finally {
                 shutdown.complete();
             }
@@ -146,14 +147,5 @@ public final class DemoCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(line);
         out.flush();
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-            for (Path file : deepestFirst) {
-                Files.deleteIfExists(file);
-            }
-        }
     }
 }

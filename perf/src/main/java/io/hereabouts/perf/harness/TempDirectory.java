@@ -1,5 +1,6 @@
 package io.hereabouts.perf.harness;
 
+import org.apache.kafka.common.utils.Utils;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,12 +36,7 @@ public final class TempDirectory implements AutoCloseable {
 
     /** Deletes a directory with all that is in it. */
     public static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-            for (Path file : deepestFirst) {
-                Files.deleteIfExists(file);
-            }
-        }
+        Utils.delete(directory.toFile());
     }
 
     @Override

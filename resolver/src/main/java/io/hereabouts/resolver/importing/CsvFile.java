@@ -31,21 +31,11 @@ import org.locationtech.jts.geom.GeometryFactory;
  * @param layout its columns and notation
  * @param rules how its rows become entities
  */
-public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements WorldFile {
+public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements LocalFile {
 
     private static final GeometryFactory FACTORY = new GeometryFactory();
     private static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final Pattern LINE_BREAK = Pattern.compile("\\r\\n?|\\n");
-
-    @Override
-    public String name() {
-        return String.valueOf(file.getFileName());
-    }
-
-    @Override
-    public List<String> idPrefixes() {
-        return rules.ids().prefixes();
-    }
 
     @Override
     public FeatureReader open(ReadProgress progress) throws IOException {

@@ -18,7 +18,7 @@ import java.util.List;
  * @param file where it is
  * @param rules how its features become entities
  */
-public record GeoJsonFile(Path file, ImportRules rules) implements WorldFile {
+public record GeoJsonFile(Path file, ImportRules rules) implements LocalFile {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -57,16 +57,6 @@ public record GeoJsonFile(Path file, ImportRules rules) implements WorldFile {
             parser.skipChildren();
         }
         return false;
-    }
-
-    @Override
-    public String name() {
-        return String.valueOf(file.getFileName());
-    }
-
-    @Override
-    public List<String> idPrefixes() {
-        return rules.ids().prefixes();
     }
 
     @Override

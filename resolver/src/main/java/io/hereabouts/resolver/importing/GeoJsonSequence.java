@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param file where it is
  * @param rules how its features become entities
  */
-public record GeoJsonSequence(Path file, ImportRules rules) implements WorldFile {
+public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile {
 
     private static final int RECORD_SEPARATOR = 0x1E;
     private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -77,16 +77,6 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements WorldFile
         } catch (JsonProcessingException | CharConversionException e) {
             return false;
         }
-    }
-
-    @Override
-    public String name() {
-        return String.valueOf(file.getFileName());
-    }
-
-    @Override
-    public List<String> idPrefixes() {
-        return rules.ids().prefixes();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.hivemq.host;
 
+import org.apache.kafka.common.utils.Utils;
 import com.hivemq.embedded.EmbeddedExtension;
 import com.hivemq.embedded.EmbeddedHiveMQ;
 import com.hivemq.embedded.EmbeddedHiveMQBuilder;
@@ -182,11 +183,8 @@ public final class EmbeddedBroker implements AutoCloseable {
     }
 
     private static void delete(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-            for (Path file : deepestFirst) {
-                Files.deleteIfExists(file);
-            }
+        try {
+Utils.delete(directory.toFile());
         } catch (IOException e) {
             LOG.warn("Failed to delete directory {}: {}", directory, e.toString());
         }

@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.importing.osm;
 
+import io.hereabouts.resolver.importing.LocalFile;
 import io.hereabouts.resolver.importing.FeatureReader;
 import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.ReadProgress;
@@ -20,7 +21,7 @@ import java.util.List;
  * @param file where it is
  * @param rules how its features become entities
  */
-public record OsmPbfFile(Path file, ImportRules rules) implements WorldFile {
+public record OsmPbfFile(Path file, ImportRules rules) implements LocalFile {
 
     /** A PBF file begins with the length of a header whose first field is this text of 9 bytes. */
     private static final byte[] MAGIC = "\n\tOSMHeader".getBytes(StandardCharsets.US_ASCII);
@@ -35,11 +36,6 @@ public record OsmPbfFile(Path file, ImportRules rules) implements WorldFile {
             return first.length == Integer.BYTES + MAGIC.length
                     && Arrays.equals(first, Integer.BYTES, first.length, MAGIC, 0, MAGIC.length);
         }
-    }
-
-    @Override
-    public String name() {
-        return String.valueOf(file.getFileName());
     }
 
     /** Ids that come from a tag do not begin with {@code node/}, {@code way/} or {@code relation/}. */

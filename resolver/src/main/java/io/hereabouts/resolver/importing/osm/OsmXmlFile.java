@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.importing.osm;
 
+import io.hereabouts.resolver.importing.LocalFile;
 import io.hereabouts.resolver.importing.CountedFile;
 import io.hereabouts.resolver.importing.FeatureReader;
 import io.hereabouts.resolver.importing.ImportRules;
@@ -23,7 +24,7 @@ import java.util.regex.Pattern;
  * @param file where it is
  * @param rules how its features become entities
  */
-public record OsmXmlFile(Path file, ImportRules rules) implements WorldFile {
+public record OsmXmlFile(Path file, ImportRules rules) implements LocalFile {
 
     private static final int PROLOG_BYTES = 4096;
     private static final Pattern ELEMENT = Pattern.compile("<(\\w+)");
@@ -43,11 +44,6 @@ public record OsmXmlFile(Path file, ImportRules rules) implements WorldFile {
             // gzip that breaks off, which the reader of another format reports with its position
             return false;
         }
-    }
-
-    @Override
-    public String name() {
-        return String.valueOf(file.getFileName());
     }
 
     @Override
