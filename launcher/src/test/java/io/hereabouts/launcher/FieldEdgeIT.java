@@ -454,9 +454,7 @@ class FieldEdgeIT {
             again.disconnect();
             await().until(() -> stack.kafka
                     .east
-                    .client("$field/misc")
-                    .orElseThrow()
-                    .subscriptions()
+                    .subscriptions("$field/misc")
                     .isEmpty());
             depot.blocking()
                     .publish(MqttPackets.message("plan", QOS_1, "", "entity", "e")

@@ -388,7 +388,7 @@ class NamedSubscriptionIT {
 
     private static void awaitServed(Edge edge, String client, Predicate<Constraint> test) {
         await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(
-                        edge.client(client).map(ClientReport::subscriptions).orElse(List.of()))
+                        edge.subscriptions(client))
                 .map(served -> served.subscription().constraint())
                 .filteredOn(Constraint::isByTopic)
                 .isNotEmpty()

@@ -182,9 +182,9 @@ public final class Edge implements AutoCloseable, HealthCheck {
         return broker.ports();
     }
 
-    /** See {@link ClientReports#of}. */
-    public Optional<ClientReport> client(String client) {
-        return clients.of(client);
+    /** See {@link ClientReports#served}. */
+public List<ClientReports.Served> subscriptions(String client) {
+return clients.served(client);
     }
 
     /** Serves the {@link EdgeRoutes} there, and publishes the address in the edge's lease. */

@@ -67,7 +67,7 @@ class EdgeIT {
                 assertThat(client.reason()).isZero();
                 client.unsubscribeAndSubscribe("before", "neighborhood", Map.of("t/1", ZONE, "t/2", other));
                 await().untilAsserted(
-                                () -> assertThat(edge.client("c").orElseThrow().subscriptions())
+                                () -> assertThat(edge.subscriptions("c"))
                                         .hasSize(2));
             }
         }
@@ -205,6 +205,6 @@ class EdgeIT {
     }
 
     private static String waitingFor(Edge edge) {
-        return edge.client("c").orElseThrow().subscriptions().get(0).waitingFor();
+        return edge.subscriptions("c").get(0).waitingFor();
     }
 }

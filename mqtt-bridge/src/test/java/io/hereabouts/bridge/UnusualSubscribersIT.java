@@ -129,9 +129,9 @@ class UnusualSubscribersIT {
 
         try (RawMqtt reader = reader(SESSION_AND_ONE_AT_A_TIME)) {
             assertThat(reader.receiveUpToPubrel()).isEqualTo(sent);
-            assertThat(edge.client("r"))
+            assertThat(edge.subscriptions("r"))
                     .as("the edge's thread has got to this connection")
-                    .isPresent();
+                    .isNotEmpty();
             reader.complete(sent);
 
             assertThat(reader.receiveSize()).isGreaterThan(1_000);

@@ -22,9 +22,6 @@ import java.util.Optional;
  *     300 ms
  * @param transactionTimeout only with {@link Guarantee#EXACTLY_ONCE}: how long a killed router's transaction holds back
  *     what was written after it; longer than the commit interval
- * @param linger how long deliveries wait for others to share a request with
- * @param instanceId a stable name that lets a killed router keep its partitions if it is back within the session
- *     timeout
  * @param edgeCheckInterval how often the Kafka topics of interested edges are checked
  * @param edgeTimeout after how long without a heartbeat an edge gets nothing of a group that has other edges; at least
  *     1 s
@@ -38,8 +35,7 @@ public record RouterConfig(
         Duration commitInterval,
         Duration sessionTimeout,
         Duration transactionTimeout,
-        Duration linger,
-        Optional<String> instanceId,
+        
         Duration edgeCheckInterval,
         Duration edgeTimeout) {
 
@@ -68,14 +64,6 @@ public record RouterConfig(
                 "router.commit-interval is " + commitInterval + ", expected less than router.transaction-timeout, "
                         + transactionTimeout,
                 wrong);
-        require(
-                !linger.isNegative() && linger.compareTo(Duration.ofSeconds(1)) <= 0,
-                "linger is " + linger + ", expected 0 to 1 s",
-                wrong);
-        require(
-                instanceId.map(id -> !id.isBlank()).orElse(true),
-                "instanceId is blank, expected a name or none",
-                wrong);
         requirePositive("edgeCheckInterval", edgeCheckInterval, wrong);
         require(
                 edgeTimeout.compareTo(MIN_EDGE_TIMEOUT) >= 0,
@@ -102,8 +90,7 @@ public record RouterConfig(
                 commitInterval,
                 sessionTimeout,
                 transactionTimeout,
-                linger,
-                instanceId,
+                
                 edgeCheckInterval,
                 edgeTimeout);
     }
@@ -128,8 +115,6 @@ public record RouterConfig(
         private Duration commitInterval = Duration.ofSeconds(1);
         private Duration sessionTimeout = Duration.ofSeconds(10);
         private Duration transactionTimeout = Duration.ofSeconds(4);
-        private Duration linger = Duration.ZERO;
-        private Optional<String> instanceId = Optional.empty();
         private Duration edgeCheckInterval = Duration.ofSeconds(5);
         /** Three heartbeats. */
         private Duration edgeTimeout = Duration.ofSeconds(30);
@@ -170,16 +155,6 @@ public record RouterConfig(
             return this;
         }
 
-        public Builder linger(Duration value) {
-            linger = value;
-            return this;
-        }
-
-        public Builder instanceId(String value) {
-            instanceId = Optional.of(value);
-            return this;
-        }
-
         public Builder edgeCheckInterval(Duration value) {
             edgeCheckInterval = value;
             return this;
@@ -201,8 +176,7 @@ public record RouterConfig(
                     commitInterval,
                     sessionTimeout,
                     transactionTimeout,
-                    linger,
-                    instanceId,
+                    
                     edgeCheckInterval,
                     edgeTimeout);
         }

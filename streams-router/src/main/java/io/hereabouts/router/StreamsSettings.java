@@ -54,10 +54,9 @@ public final class StreamsSettings {
         // a lagging partition, the last one waits for so many bytes of each other one.
         consumer(s, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 256 << 10);
         consumer(s, ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
-        config.instanceId().ifPresent(id -> consumer(s, ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, id));
 
         // Kafka Streams' default of 100 ms would be most of a delivery's latency.
-        producer(s, ProducerConfig.LINGER_MS_CONFIG, (int) config.linger().toMillis());
+        producer(s, ProducerConfig.LINGER_MS_CONFIG, 0);
         producer(s, ProducerConfig.BATCH_SIZE_CONFIG, 131_072);
         producer(s, ProducerConfig.ACKS_CONFIG, "all");
         producer(s, ProducerConfig.MAX_REQUEST_SIZE_CONFIG, KafkaConnection.MAX_FILTER_RECORD_BYTES + 65_536);

@@ -25,8 +25,6 @@ class RouterConfigTest {
         assertThat(config.guarantee()).isEqualTo(Guarantee.AT_LEAST_ONCE);
         assertThat(config.commitInterval()).isEqualTo(Duration.ofSeconds(1));
         assertThat(config.sessionTimeout()).isEqualTo(Duration.ofSeconds(10));
-        assertThat(config.linger()).isZero();
-        assertThat(config.instanceId()).isEmpty();
         assertThat(config.edgeCheckInterval()).isEqualTo(Duration.ofSeconds(5));
     }
 
@@ -38,8 +36,6 @@ class RouterConfigTest {
                         .guarantee(Guarantee.EXACTLY_ONCE)
                         .commitInterval(Duration.ofSeconds(10))
                         .sessionTimeout(Duration.ofMillis(10))
-                        .linger(Duration.ofSeconds(2))
-                        .instanceId("")
                         .edgeCheckInterval(Duration.ZERO)
                         .build())
                 .isInstanceOf(IllegalArgumentException.class)
@@ -48,8 +44,6 @@ class RouterConfigTest {
                         "router.threads",
                         "router.session-timeout",
                         "router.commit-interval is PT10S, expected less than router.transaction-timeout, PT4S",
-                        "\nlinger is PT2S, expected 0 to 1 s",
-                        "instanceId is blank",
                         "\nedgeCheckInterval is PT0S, expected at least 1 ms");
     }
 
@@ -75,8 +69,7 @@ class RouterConfigTest {
                 .containsEntry("num.standby.replicas", 0)
                 .containsEntry("group.protocol", "classic")
                 .containsEntry("main.consumer.auto.offset.reset", "none")
-                .containsEntry("producer.linger.ms", 0)
-                .doesNotContainKey("main.consumer.group.instance.id");
+                .containsEntry("producer.linger.ms", 0);
         assertThat(once.get("task.assignor.class")).asString().endsWith(".StickyTaskAssignor");
 
         Properties exactly = StreamsSettings.of(RouterConfig.builder(KAFKA, TOPICS)

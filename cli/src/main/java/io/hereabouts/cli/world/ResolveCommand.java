@@ -49,10 +49,6 @@ public final class ResolveCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "descriptor, JSON; - for standard input")
     private Path file = Path.of("-");
 
-    @Option(names = "--dry-run", description = "what this command does anyway")
-    @SuppressWarnings("UnusedVariable")
-    private boolean dryRun;
-
     @Option(names = "--json", description = "print JSON")
     private boolean json;
 

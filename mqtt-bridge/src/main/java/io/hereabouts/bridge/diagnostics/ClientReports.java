@@ -52,12 +52,20 @@ public final class ClientReports {
     }
 
     /**
-     * The report on a client; empty if it is not connected here and has no subscription.
+     * A subscription that the edge serves.
+     *
+     * @param waitingFor what has to happen before routers send everything for it, in words; "nothing" if they do
+     */
+    public record Served(Subscription subscription, String waitingFor) {}
+
+    /**
+     * The subscriptions of a client; empty if it has no session here.
      *
      * @throws IllegalStateException if the edge's thread does not answer within 5 s
      */
-    public Optional<ClientReport> of(String client) {
-        return Futures.await(loop.submit(() -> report(client)), TIMEOUT, "look up a client");
+    public List<Served> served(String client) {
+        return Futures.await(loop.submit(() -> subscriptions.table().ofClient(client).stream()
+                .map(each -> new Served(each, subscriptions.waitingFor(each))).toList()), TIMEOUT, "look up a client");
     }
 
     /** The clients whose id, user or address contains the text in any case, by id. */
@@ -85,8 +93,7 @@ public final class ClientReports {
             Paging part = paging.within(total, counts.get(i));
             total += counts.get(i);
             if (part.limit() > 0) {
-                of(clients.get(i)).ifPresent(report -> part.of(report.subscriptions())
-                        .forEach(served -> items.add(info(served))));
+                part.of(served(clients.get(i))).forEach(served -> items.add(info(served)));
             }
         }
         return new Paging.Page<>(total, items);
@@ -165,19 +172,7 @@ public final class ClientReports {
                 "check a publication");
     }
 
-    private Optional<ClientReport> report(String client) {
-        List<ClientReport.Served> served = subscriptions.table().ofClient(client).stream()
-                .map(s -> new ClientReport.Served(s, subscriptions.waitingFor(s)))
-                .toList();
-        boolean connected =
-                sessions.find(client).filter(SessionDirectory.Entry::connected).isPresent();
-        return served.isEmpty() && !connected
-                ? Optional.empty()
-                : Optional.of(new ClientReport(
-                        client, connected, served, outboxes.backlog(client), outboxes.lastDrop(client)));
-    }
-
-    private static SubscriptionInfo info(ClientReport.Served served) {
+    private static SubscriptionInfo info(Served served) {
         Subscription of = served.subscription();
         boolean waits = of.isRouted() && !served.waitingFor().equals("nothing");
         String waitingFor = of.constraint().isSuspended()

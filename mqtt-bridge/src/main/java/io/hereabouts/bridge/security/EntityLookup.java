@@ -10,19 +10,6 @@ import java.util.function.BooleanSupplier;
 /** What an edge knows of entities. It answers "no" or "none" for what it has not read yet. Thread-safe. */
 interface EntityLookup {
 
-    /** Knows nothing. */
-    EntityLookup NONE = new EntityLookup() {
-        @Override
-        public List<Category> categories(EntityId entity) {
-            return List.of();
-        }
-
-        @Override
-        public boolean contains(NeighborhoodId neighborhood, EntityId entity) {
-            return false;
-        }
-    };
-
     /** Whether the world has the entity. */
     default boolean exists(EntityId entity) {
         return false;

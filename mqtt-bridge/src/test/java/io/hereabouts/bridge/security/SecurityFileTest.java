@@ -59,8 +59,7 @@ class SecurityFileTest {
         return parse(ROLES).acl(new Identity(client, Optional.of(user)), Set.of(role));
     }
 
-    private static boolean publishes(Acl rights, String topic, String entity) {
-        return rights.mayPublish(topic, Optional.of(EntityId.of(entity)), new EntityLookup() {
+    private static final EntityLookup WORLD = new EntityLookup() {
             @Override
             public List<Category> categories(EntityId id) {
                 return id.value().startsWith("road/") ? List.of(Category.of("road/major")) : List.of();
@@ -70,11 +69,14 @@ class SecurityFileTest {
             public boolean contains(NeighborhoodId neighborhood, EntityId id) {
                 return neighborhood.equals(descriptor(ZONE).id()) && id.value().endsWith("in-zone");
             }
-        });
+        };
+
+    private static boolean publishes(Acl rights, String topic, String entity) {
+        return rights.mayPublish(topic, Optional.of(EntityId.of(entity)), WORLD);
     }
 
     private static boolean publishes(Acl rights, String topic) {
-        return rights.mayPublish(topic, Optional.empty(), EntityLookup.NONE);
+        return rights.mayPublish(topic, Optional.empty(), WORLD);
     }
 
     private static NeighborhoodDescriptor descriptor(String text) {

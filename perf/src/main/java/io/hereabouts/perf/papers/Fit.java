@@ -63,9 +63,4 @@ record Fit(Shape shape, double intercept, double slope, double aic) {
                 ? new Fit(shape, mean, 0, aic)
                 : new Fit(shape, regression.getIntercept(), regression.getSlope(), aic);
     }
-
-    /** The curve at x. */
-    double at(double x) {
-        return shape == Shape.CONSTANT ? intercept : intercept + slope * shape.of(x);
-    }
 }

@@ -46,33 +46,8 @@ public record CsvLayout(Place place, char separator, boolean decimalComma, Chars
         }
     }
 
-    /** Points; comma, decimal point, UTF-8. */
-    public static CsvLayout of(String lon, String lat) {
-        return of(new LonLat(lon, lat));
-    }
-
     /** Comma, decimal point, UTF-8. */
     public static CsvLayout of(Place place) {
         return new CsvLayout(place, ',', false, StandardCharsets.UTF_8, false);
-    }
-
-    /** The same layout with another separator. */
-    public CsvLayout separatedBy(char other) {
-        return new CsvLayout(place, other, decimalComma, encoding, multiline);
-    }
-
-    /** The same layout with numbers written {@code 13,4}. */
-    public CsvLayout withDecimalComma() {
-        return new CsvLayout(place, separator, true, encoding, multiline);
-    }
-
-    /** The same layout in another encoding. */
-    public CsvLayout encodedIn(Charset other) {
-        return new CsvLayout(place, separator, decimalComma, other, multiline);
-    }
-
-    /** The same layout with quoted values that may span lines. */
-    public CsvLayout withMultiline() {
-        return new CsvLayout(place, separator, decimalComma, encoding, true);
     }
 }

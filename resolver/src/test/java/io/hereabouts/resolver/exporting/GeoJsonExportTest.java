@@ -48,7 +48,7 @@ final class GeoJsonExportTest {
         String text = export(form, ENTITIES);
         assertThat(text.lines().filter(line -> line.contains("\"Feature\""))).hasSize(ENTITIES.size());
         Path file = Files.writeString(directory.resolve("world.geojson"), text);
-        ReadFile again = ReadFile.of(FileFormats.of(file, null, AGAIN));
+        ReadFile again = ReadFile.of(FileFormats.of(file, null, null, AGAIN));
         assertThat(again.bad()).isEmpty();
         assertThat(again.ids()).hasSameSizeAs(ENTITIES);
         for (PhysicalEntity entity : ENTITIES) {

@@ -123,7 +123,7 @@ final class GdalFileTest {
         Files.write(directory.resolve(truncated), Arrays.copyOf(whole, whole.length - 10));
 
         assertThatIOException()
-                .isThrownBy(() -> FileFormats.of(file, null, rules(IdRule.ofProperty("name"))))
+                .isThrownBy(() -> FileFormats.of(file, null, null, rules(IdRule.ofProperty("name"))))
                 .withMessageContaining(name + ": GDAL cannot read it: ")
                 .withMessageNotContaining("\n");
     }
@@ -131,7 +131,7 @@ final class GdalFileTest {
     @Test
     void shouldNotEndNormallyIfTheFileIsDamagedAfterItWasChecked() throws Exception {
         Path file = written("a.shp", "-q");
-        WorldFile checked = FileFormats.of(file, null, rules(IdRule.ofProperty("name")));
+        WorldFile checked = FileFormats.of(file, null, null, rules(IdRule.ofProperty("name")));
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 130));
 
         assertThatIOException().isThrownBy(() -> ReadFile.of(checked)).withMessageContaining("GDAL cannot read it");
@@ -162,7 +162,7 @@ final class GdalFileTest {
         Files.delete(directory.resolve("a.cpg"));
 
         assertThatIOException()
-                .isThrownBy(() -> FileFormats.of(file, null, rules(IdRule.ofProperty("name"))))
+                .isThrownBy(() -> FileFormats.of(file, null, null, rules(IdRule.ofProperty("name"))))
                 .withMessageContainingAll("not UTF-8", ".cpg");
     }
 
@@ -196,7 +196,7 @@ final class GdalFileTest {
     }
 
     private static ReadFile read(Path file, IdRule ids) throws IOException {
-        return ReadFile.of(FileFormats.of(file, null, rules(ids)));
+        return ReadFile.of(FileFormats.of(file, null, null, rules(ids)));
     }
 
     private static ImportRules rules(IdRule ids) {

@@ -119,7 +119,7 @@ final class SequenceAndWktTest {
                     "{\"type\":\"Feature\",\"id\":1,\"properties\":{\"is\":\"k\"},\"geometry\":{\"type\":\"Point\",\"coordinates\":[1,2]}}"
                             .getBytes(StandardCharsets.UTF_8));
         }
-        assertThat(ReadFile.of(FileFormats.of(file, null, RULES)).ids()).containsExactly("1");
+        assertThat(ReadFile.of(FileFormats.of(file, null, null, RULES)).ids()).containsExactly("1");
     }
 
     @ParameterizedTest
@@ -157,7 +157,7 @@ final class SequenceAndWktTest {
                 """);
         ImportRules rules = new ImportRules(
                 IdRule.ofProperty("name"), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
-        CsvLayout layout = CsvLayout.of(new CsvLayout.Wkt("shape")).separatedBy(';');
+        CsvLayout layout = new CsvLayout(new CsvLayout.Wkt("shape"), ';', false, StandardCharsets.UTF_8, false);
         ReadFile read = ReadFile.of(new CsvFile(file, layout, rules));
         assertThat(read.text("a")).isEqualTo("[k] POLYGON ((0 0, 2 0, 2 2, 0 0))");
         assertThat(read.entity("c").geometry().getCoordinates())
@@ -173,7 +173,7 @@ final class SequenceAndWktTest {
 
     private ReadFile read(String text) throws IOException {
         Path file = Files.writeString(directory.resolve("seq.geojson"), text);
-        WorldFile found = FileFormats.of(file, null, RULES);
+        WorldFile found = FileFormats.of(file, null, null, RULES);
         assertThat(found).isInstanceOf(GeoJsonSequence.class);
         return ReadFile.of(found);
     }

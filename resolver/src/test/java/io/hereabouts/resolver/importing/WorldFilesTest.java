@@ -170,11 +170,8 @@ final class WorldFilesTest {
         Files.write(file, text.replace("\n", "\r\n").getBytes(StandardCharsets.ISO_8859_1));
         ImportRules rules = new ImportRules(
                 IdRule.ofProperty("name"), CategoryRule.constant(Category.of("detector")), DuplicateIds.FIRST_WINS);
-        CsvLayout layout = CsvLayout.of("länge", "breite")
-                .separatedBy(';')
-                .withDecimalComma()
-                .withMultiline()
-                .encodedIn(StandardCharsets.ISO_8859_1);
+        CsvLayout.Place place = new CsvLayout.LonLat("länge", "breite");
+CsvLayout layout = new CsvLayout(place, ';', true, StandardCharsets.ISO_8859_1, true);
         List<Feature> features = read(new CsvFile(file, layout, rules));
         assertThat(entities(features)).extracting(e -> e.id().value()).containsExactly("d1", "d2", "d6");
         assertThat(entities(features).get(0).geometry().toText()).isEqualTo("POINT (13.4 52.5)");
@@ -187,10 +184,10 @@ final class WorldFilesTest {
                         "line 9 null no id: property 'name' is missing or empty",
                         "line 10 d5 coordinate 13.5 152.6 is outside lon -180..180, lat -90..90");
 
-        assertThatThrownBy(() -> read(new CsvFile(file, layout.encodedIn(StandardCharsets.UTF_8), rules)))
+        assertThatThrownBy(() -> read(new CsvFile(file, new CsvLayout(place, ';', true, StandardCharsets.UTF_8, true), rules)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("bytes that are not UTF-8");
-        assertThatThrownBy(() -> read(new CsvFile(file, layout.separatedBy(','), rules)))
+        assertThatThrownBy(() -> read(new CsvFile(file, new CsvLayout(place, ',', true, StandardCharsets.ISO_8859_1, true), rules)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no column 'länge', there are: name;straße;länge;breite");
     }
@@ -222,7 +219,7 @@ final class WorldFilesTest {
         ImportRules numbered = new ImportRules(
                 new IdRule(null, "p/", true), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
 
-        assertThat(bad(read(new CsvFile(file, CsvLayout.of("lon", "lat"), numbered))))
+        assertThat(bad(read(new CsvFile(file, CsvLayout.of(new CsvLayout.LonLat("lon", "lat")), numbered))))
                 .satisfiesExactly(
                         spanning -> assertThat(spanning).startsWith("line 2 null "),
                         wrong -> assertThat(wrong).startsWith("line 4 p/2 "));
@@ -260,7 +257,7 @@ final class WorldFilesTest {
         ImportRules rules = new ImportRules(
                 IdRule.ofProperty("id"), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
         return read(
-                new CsvFile(Files.writeString(directory.resolve("k.csv"), text), CsvLayout.of("lon", "lat"), rules));
+                new CsvFile(Files.writeString(directory.resolve("k.csv"), text), CsvLayout.of(new CsvLayout.LonLat("lon", "lat")), rules));
     }
 
     @Test

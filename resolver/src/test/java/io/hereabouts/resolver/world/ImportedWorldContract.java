@@ -163,7 +163,7 @@ public abstract class ImportedWorldContract {
         long begin = System.nanoTime();
         ImportRules rules = new ImportRules(IdRule.ofFeature(), CategoryRule.osmTags(), DuplicateIds.LAST_WINS);
         world.apply(ChangeSet.upsert(
-                ReadFile.of(FileFormats.of(file, null, rules)).entities().values()));
+                ReadFile.of(FileFormats.of(file, null, null, rules)).entities().values()));
 
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofMinutes(1));
         long[] imported = {0};
@@ -181,7 +181,7 @@ public abstract class ImportedWorldContract {
 
     private void importText(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("import.geojson"), text);
-        ReadFile read = ReadFile.of(FileFormats.of(file, null, RULES));
+        ReadFile read = ReadFile.of(FileFormats.of(file, null, null, RULES));
         assertThat(read.bad()).isEmpty();
         world.apply(ChangeSet.upsert(read.entities().values()));
     }

@@ -29,11 +29,6 @@ public final class FileFormats {
         return file.toString().matches("(?i).*\\.[ct]sv(\\.gz)?");
     }
 
-    /** As {@link #of(Path, CsvLayout, String, ImportRules)}, without a layer. */
-    public static WorldFile of(Path file, @Nullable CsvLayout csv, ImportRules rules) throws IOException {
-        return of(file, csv, null, rules);
-    }
-
     /**
      * The file in its format. One that needs GDAL is read to its end now, see {@link GdalFile#checked}.
      *
