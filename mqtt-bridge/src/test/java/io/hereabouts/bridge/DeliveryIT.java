@@ -145,23 +145,7 @@ class DeliveryIT {
     }
 
     private static Publication foreign(int qos, String topic, @Nullable String responseTopic, String property) {
-        return new Publication(
-                topic,
-                null,
-                null,
-                "id",
-                "foreign",
-                "",
-                qos,
-                false,
-                0L,
-                null,
-                null,
-                null,
-                responseTopic,
-                null,
-                List.of(new UserProperty("k", property)),
-                ByteBuffer.wrap((topic + " " + responseTopic + " " + property).getBytes(StandardCharsets.UTF_8)));
+        return TestPublications.publication(topic, "id", qos, topic + " " + responseTopic + " " + property).setPublisher("foreign").setResponseTopic(responseTopic).setUserProperties(List.of(new UserProperty("k", property))).build();
     }
 
     @Test

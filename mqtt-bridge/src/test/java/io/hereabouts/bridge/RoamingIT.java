@@ -212,22 +212,6 @@ class RoamingIT {
     }
 
     private static byte[] publication(String topic, int number) {
-        return Framing.encode(new Publication(
-                topic,
-                null,
-                null,
-                topic + number,
-                "replay",
-                "",
-                1,
-                false,
-                0L,
-                null,
-                null,
-                null,
-                null,
-                null,
-                List.of(),
-                ByteBuffer.wrap(String.valueOf(number).getBytes(StandardCharsets.UTF_8))));
+        return Framing.encode(TestPublications.publication(topic, topic + number, 1, String.valueOf(number)).build());
     }
 }

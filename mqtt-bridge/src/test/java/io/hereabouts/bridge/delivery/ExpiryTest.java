@@ -2,6 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.schemas.avro.Publication;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -29,22 +30,6 @@ class ExpiryTest {
     }
 
     private static Publication publication(String edge, @Nullable Long expirySeconds) {
-        return new Publication(
-                "t",
-                null,
-                null,
-                "id",
-                "publisher",
-                edge,
-                1,
-                false,
-                TAKEN,
-                expirySeconds,
-                null,
-                null,
-                null,
-                null,
-                List.of(),
-                ByteBuffer.allocate(0));
+        return TestPublications.publication("t", "id", 1, "").setEdge(edge).setEventTime(TAKEN).setMessageExpiryInterval(expirySeconds).build();
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionTable;
@@ -52,23 +53,7 @@ class FanOutTest {
     }
 
     private static Publication publication(String topic, int qos, String publisher) {
-        return new Publication(
-                topic,
-                null,
-                null,
-                "id",
-                publisher,
-                "edge",
-                qos,
-                false,
-                0L,
-                null,
-                null,
-                null,
-                null,
-                null,
-                List.of(),
-                ByteBuffer.allocate(0));
+        return TestPublications.publication(topic, "id", qos, "").setPublisher(publisher).setEdge("edge").build();
     }
 
     private void member(String client, String share, String id, NeighborhoodId n, int qos, @Nullable Integer si) {

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
@@ -32,23 +33,7 @@ public final class ScriptedLog implements DeliveryLog {
 
     /** A publication on the topic name {@code a} that never expires. */
     public static Publication publication(String id, int qos, int payloadBytes) {
-        return new Publication(
-                "a",
-                null,
-                null,
-                id,
-                "p",
-                "e",
-                qos,
-                false,
-                0L,
-                null,
-                null,
-                null,
-                null,
-                null,
-                List.of(),
-                ByteBuffer.allocate(payloadBytes));
+        return TestPublications.publication("a", id, qos, "").setEdge("e").setPayload(ByteBuffer.allocate(payloadBytes)).build();
     }
 
     /** A record as a consumer returns it. */

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
@@ -19,23 +20,7 @@ final class RetainedRecord {
     private RetainedRecord() {}
 
     static Publication publication(String topic, String payload, @Nullable Long expirySeconds) {
-        return new Publication(
-                topic,
-                null,
-                null,
-                "id-" + payload,
-                "publisher",
-                "edge",
-                1,
-                true,
-                1_000L,
-                expirySeconds,
-                null,
-                null,
-                null,
-                null,
-                List.of(),
-                ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8)));
+        return TestPublications.publication(topic, "id-" + payload, 1, payload).setPublisher("publisher").setEdge("edge").setRetain(true).setEventTime(1_000).setMessageExpiryInterval(expirySeconds).build();
     }
 
     static SourcePosition at(long offset) {

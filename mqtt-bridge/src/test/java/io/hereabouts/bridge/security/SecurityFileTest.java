@@ -55,7 +55,7 @@ class SecurityFileTest {
         return new SecurityFile(DESCRIPTORS, new TokenFile(Path.of("/nowhere"), Clock.systemUTC())).parse(text);
     }
 
-    private static Acl rights(String role, String client, String user) throws Exception {
+    private static Acl acl(String role, String client, String user) throws Exception {
         return parse(ROLES).acl(new Identity(client, Optional.of(user)), Set.of(role));
     }
 
@@ -71,12 +71,12 @@ class SecurityFileTest {
             }
         };
 
-    private static boolean publishes(Acl rights, String topic, String entity) {
-        return rights.mayPublish(topic, Optional.of(EntityId.of(entity)), WORLD);
+    private static boolean publishes(Acl acl, String topic, String entity) {
+        return acl.mayPublish(topic, Optional.of(EntityId.of(entity)), WORLD);
     }
 
-    private static boolean publishes(Acl rights, String topic) {
-        return rights.mayPublish(topic, Optional.empty(), WORLD);
+    private static boolean publishes(Acl acl, String topic) {
+        return acl.mayPublish(topic, Optional.empty(), WORLD);
     }
 
     private static NeighborhoodDescriptor descriptor(String text) {
@@ -87,8 +87,8 @@ class SecurityFileTest {
         }
     }
 
-    private static boolean subscribes(Acl rights, String filter, String... descriptors) {
-        return rights.maySubscribe(
+    private static boolean subscribes(Acl acl, String filter, String... descriptors) {
+        return acl.maySubscribe(
                 TopicFilter.parse(filter),
                 List.of(descriptors).stream().findFirst().map(SecurityFileTest::descriptor),
                 false);
@@ -96,7 +96,7 @@ class SecurityFileTest {
 
     @Test
     void shouldGrantPublishingByTopicAndEntity() throws Exception {
-        Acl alice = rights("driver", "c1", "alice");
+        Acl alice = acl("driver", "c1", "alice");
         assertThat(publishes(alice, "traffic/alice/speed", "vehicle/alice")).isTrue();
         assertThat(publishes(alice, "traffic/alice/speed", "trailer/alice/2")).isTrue();
         assertThat(publishes(alice, "cars/car-c1", "vehicle/alice")).isTrue();
@@ -113,7 +113,7 @@ class SecurityFileTest {
 
     @Test
     void shouldGrantPublishingByCategoryAndNeighborhoodTogether() throws Exception {
-        Acl works = rights("road-works", "c", "u");
+        Acl works = acl("road-works", "c", "u");
         assertThat(publishes(works, "works/now", "road/1/in-zone")).isTrue();
         assertThat(publishes(works, "works/now", "road/1")).isFalse();
         assertThat(publishes(works, "works/now", "house/1/in-zone")).isFalse();
@@ -124,16 +124,16 @@ class SecurityFileTest {
     @Test
     void shouldLetNoNameWidenAGrant() throws Exception {
         for (String name : List.of("#", "+", "a/#", "a/b", "", "$share", "\0")) {
-            assertThat(rights("driver", name, name).equals(rights("driver", "#", "+")))
+            assertThat(acl("driver", name, name).equals(acl("driver", "#", "+")))
                     .as("nothing but the grant without a name is left for '" + name + "'")
                     .isTrue();
-            assertThat(publishes(rights("driver", name, name), "traffic/a/b", "vehicle/a"))
+            assertThat(publishes(acl("driver", name, name), "traffic/a/b", "vehicle/a"))
                     .isFalse();
-            assertThat(subscribes(rights("watcher", name, name), "own/x")).isFalse();
+            assertThat(subscribes(acl("watcher", name, name), "own/x")).isFalse();
         }
-        assertThat(publishes(rights("driver", "c", "*"), "traffic/*/x", "vehicle/bob"))
+        assertThat(publishes(acl("driver", "c", "*"), "traffic/*/x", "vehicle/bob"))
                 .isFalse();
-        assertThat(publishes(rights("driver", "x".repeat(65_535), "alice"), "chat/x"))
+        assertThat(publishes(acl("driver", "x".repeat(65_535), "alice"), "chat/x"))
                 .isTrue();
         Policy policy = parse(ROLES);
         assertThat(publishes(
@@ -144,7 +144,7 @@ class SecurityFileTest {
 
     @Test
     void shouldGrantSubscribingBySyntaxAlone() throws Exception {
-        Acl watcher = rights("watcher", "c", "u");
+        Acl watcher = acl("watcher", "c", "u");
         assertThat(subscribes(watcher, "traffic/a", ZONE)).isTrue();
         assertThat(subscribes(watcher, "traffic/a")).as("plain").isFalse();
         assertThat(subscribes(watcher, "traffic/a", ZONE.replace("17", "18"))).isFalse();
@@ -167,9 +167,9 @@ class SecurityFileTest {
         assertThat(subscribes(watcher, "parking/x", fromParking.formatted("0,1")))
                 .isFalse();
         assertThat(subscribes(watcher, "own/u")).isTrue();
-        assertThat(subscribes(rights("all", "c", "u"), "#")).isTrue();
-        assertThat(subscribes(rights("all", "c", "u"), "a", ZONE)).isTrue();
-        assertThat(subscribes(rights("nobody", "c", "u"), "a")).isFalse();
+        assertThat(subscribes(acl("all", "c", "u"), "#")).isTrue();
+        assertThat(subscribes(acl("all", "c", "u"), "a", ZONE)).isTrue();
+        assertThat(subscribes(acl("nobody", "c", "u"), "a")).isFalse();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
@@ -127,23 +128,7 @@ final class SimulatedClient {
 
         Connection(SimulatedEdge edge) {
             this.edge = edge;
-            Publication will = new Publication(
-                    "will",
-                    null,
-                    null,
-                    id + ++count,
-                    id,
-                    "",
-                    1,
-                    false,
-                    0L,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    List.of(),
-                    ByteBuffer.allocate(0));
+            Publication will = TestPublications.publication("will", id + ++count, 1, "").setPublisher(id).build();
             this.request = new Request(
                     id,
                     false,

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -77,23 +78,7 @@ final class SimulatedKafka implements InstantSource {
     void publish(int partition, String topic, int qos, String id, String payload) {
         publications
                 .get(partition)
-                .add(new Publication(
-                        topic,
-                        null,
-                        null,
-                        id,
-                        "p",
-                        "",
-                        qos,
-                        false,
-                        now,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        List.of(),
-                        ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8))));
+                .add(TestPublications.publication(topic, id, qos, payload).setEventTime(now).build());
     }
 
     int[] ends() {
