@@ -1,5 +1,6 @@
 package io.hereabouts.cli;
 
+import picocli.CommandLine.Model.CommandSpec;
 import io.hereabouts.cli.admin.ClientsCommand;
 import io.hereabouts.cli.admin.DevicesCommand;
 import io.hereabouts.cli.admin.DoctorCommand;
@@ -32,10 +33,7 @@ import picocli.CommandLine.ParameterException;
  */
 @Command(
         name = "hereabouts",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         description = "Spatially aware publish/subscribe for MQTT 5 on Kafka.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             DemoCommand.class,
             UpCommand.class,
@@ -72,13 +70,24 @@ public final class Hereabouts {
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new Hereabouts())
+        return withStandardOptions(new CommandLine(new Hereabouts()))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(Hereabouts::wrongUse)
                 .setExecutionExceptionHandler(Hereabouts::failed);
     }
 
-    private static int wrongUse(ParameterException e, String[] args) {
+    /** Adds {@code --help} and {@code --version}, except to MQTT clients: their {@code -h} is the host. */
+private static CommandLine withStandardOptions(CommandLine command) {
+CommandSpec spec = command.getCommandSpec().versionProvider(new Version());
+if (spec.findOption("--help") == null) {
+spec.mixinStandardHelpOptions(true);
+}
+spec.usageMessage().synopsisSubcommandLabel("COMMAND");
+command.getSubcommands().values().forEach(Hereabouts::withStandardOptions);
+return command;
+}
+
+private static int wrongUse(ParameterException e, String[] args) {
         CommandLine command = e.getCommandLine();
         PrintWriter err = command.getErr();
         err.println("hereabouts: " + oneLine(e.getMessage()) + "; see '"

@@ -21,9 +21,7 @@ import picocli.CommandLine.Spec;
 /** {@code clients}: who has a session, on which edge? */
 @Command(
         name = "clients",
-        mixinStandardHelpOptions = true,
         description = "Lists, shows and disconnects the clients of all edges.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {ClientsCommand.ListAll.class, ClientsCommand.Show.class, ClientsCommand.Disconnect.class})
 public final class ClientsCommand {
 
@@ -31,55 +29,36 @@ public final class ClientsCommand {
 
     @Command(
             name = "list",
-            mixinStandardHelpOptions = true,
             description = {
                 "Lists the clients that have a session, connected or offline.",
                 "Exit code 1 if an edge does not answer."
             })
-    static final class ListAll implements Callable<Integer> {
+    static final class ListAll extends EdgeQuery {
 
         @Parameters(arity = "0..1", paramLabel = "TEXT", description = "only those with it in id, user or address")
         private String search = "";
 
-        @Mixin
-        private EdgeOptions options;
-
-        @Mixin
-        private Findings findings;
-
-        @Spec
-        private CommandSpec spec;
-
         @Override
-        public Integer call() throws Exception {
-            return options.ask(edges -> {
+        int ask(Edges edges, Findings findings) {
                 Edges.Listing<ClientInfo> all = allPages(paging -> edges.clients(search, paging));
                 all.unreachable()
                         .forEach((edge, why) ->
-                                spec.commandLine().getErr().println("warning: edge " + edge + " is left out: " + why));
+                                findings.warn("edge " + edge + " is left out: " + why));
                 return findings.report(
                         all.items(), table(all.items()), all.unreachable().isEmpty());
-            });
         }
     }
 
-    @Command(name = "show", mixinStandardHelpOptions = true, description = "Shows a client and its subscriptions.")
-    static final class Show implements Callable<Integer> {
+    @Command(name = "show", description = "Shows a client and its subscriptions.")
+    static final class Show extends EdgeQuery {
 
         private record Shown(ClientInfo client, List<SubscriptionInfo> subscriptions) {}
 
         @Parameters(paramLabel = "CLIENT", description = "client id")
         private String client = "";
 
-        @Mixin
-        private EdgeOptions options;
-
-        @Mixin
-        private Findings findings;
-
         @Override
-        public Integer call() throws Exception {
-            return options.ask(edges -> {
+        int ask(Edges edges, Findings findings) {
                 Edges own = edges.of(client);
                 ClientInfo info = own.diagnose(client, Map.of()).client();
                 Edges.Listing<SubscriptionInfo> all = allPages(paging -> own.subscriptions(client, paging));
@@ -98,15 +77,13 @@ public final class ClientsCommand {
                 lines.addAll(subscriptions.lines());
                 return findings.report(
                         new Shown(info, all.items()), lines, all.unreachable().isEmpty());
-            });
         }
     }
 
     @Command(
             name = "disconnect",
-            mixinStandardHelpOptions = true,
             description = "Disconnects a client with reason 0x98. Its will is published, and it may connect again.")
-    static final class Disconnect implements Callable<Integer> {
+    static final class Disconnect extends EdgeQuery {
 
         private record Done(String client, boolean endSession) {}
 
@@ -116,15 +93,8 @@ public final class ClientsCommand {
         @Option(names = "--end-session", description = "discard its subscriptions and queue, also if it is offline")
         private boolean endSession;
 
-        @Mixin
-        private EdgeOptions options;
-
-        @Mixin
-        private Findings findings;
-
         @Override
-        public Integer call() throws Exception {
-            return options.ask(edges -> {
+        int ask(Edges edges, Findings findings) {
                 if (endSession) {
                     edges.endSession(client);
                 } else {
@@ -134,7 +104,6 @@ public final class ClientsCommand {
                         new Done(client, endSession),
                         List.of((endSession ? "ended the session of " : "disconnected ") + client),
                         true);
-            });
         }
     }
 

@@ -25,16 +25,13 @@ import picocli.CommandLine.Parameters;
 /** {@code devices}: the commands for the devices file. */
 @Command(
         name = "devices",
-        mixinStandardHelpOptions = true,
         description = "Tries the rules for devices that cannot send user properties.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = DevicesCommand.Try.class)
 public final class DevicesCommand {
 
     /** {@code devices try}. */
     @Command(
             name = "try",
-            mixinStandardHelpOptions = true,
             description = {
                 "Checks the devices file, and prints the rule, the entity and the location of a message.",
                 "Needs no running edge. Exit code 0 if a rule matches and finds all its values, else 1."

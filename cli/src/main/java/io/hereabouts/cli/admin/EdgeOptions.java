@@ -54,15 +54,6 @@ final class EdgeOptions {
         }
     }
 
-    /** Runs a command's requests, and fails it with what an edge refuses. */
-    int ask(ToIntFunction<Edges> command) throws InputException, InvalidSettingsException, FailedException {
-        try {
-            return command.applyAsInt(find());
-        } catch (HttpStatusException e) {
-            throw new FailedException(advised(e));
-        }
-    }
-
     static String advised(HttpStatusException refusal) {
         return refusal.getMessage() + (refusal.status() == 401 ? "; give -u and -P" : "");
     }

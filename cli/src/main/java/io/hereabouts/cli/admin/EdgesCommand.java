@@ -1,5 +1,6 @@
 package io.hereabouts.cli.admin;
 
+import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.schemas.ops.EdgeSummary;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -10,9 +11,7 @@ import picocli.CommandLine.Mixin;
 /** {@code edges}: which edges are there, and how are they? */
 @Command(
         name = "edges",
-        mixinStandardHelpOptions = true,
         description = "Shows the edges.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = EdgesCommand.ListAll.class)
 public final class EdgesCommand {
 
@@ -20,26 +19,17 @@ public final class EdgesCommand {
 
     @Command(
             name = "list",
-            mixinStandardHelpOptions = true,
             description = {
                 "Lists the edges, and the field edges whose uplink they are.",
                 "Exit code 1 if an edge is not ready."
             })
-    static final class ListAll implements Callable<Integer> {
-
-        @Mixin
-        private EdgeOptions options;
-
-        @Mixin
-        private Findings findings;
+    static final class ListAll extends EdgeQuery {
 
         @Override
-        public Integer call() throws Exception {
-            return options.ask(edges -> {
+        int ask(Edges edges, Findings findings) {
                 List<EdgeSummary> all = edges.summaries();
                 return findings.report(all, lines(all), all.stream().allMatch(edge -> edge.reasons()
                         .isEmpty()));
-            });
         }
     }
 

@@ -37,7 +37,6 @@ import picocli.CommandLine.Spec;
 /** {@code explain}: why did I not get it? */
 @Command(
         name = "explain",
-        mixinStandardHelpOptions = true,
         description = {
             "Says why a client gets, or does not get, a publication.",
             "For each of its subscriptions: what has to be so, from the subscription to the router, as Kafka has it.",
@@ -75,9 +74,6 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Mixin
     private Findings findings;
-
-    @Spec
-    private CommandSpec spec;
 
     @Override
     public Integer call() throws Exception {
@@ -187,7 +183,7 @@ public final class ExplainCommand implements Callable<Integer> {
         try (WorldSource world = Connections.world(settings, wiring)) {
             return world.world().entity(about).isEmpty();
         } catch (WorldUnavailableException e) {
-            spec.commandLine().getErr().println("warning: cannot look " + about + " up: " + e.getMessage());
+            findings.warn("cannot look " + about + " up: " + e.getMessage());
             return false;
         }
     }

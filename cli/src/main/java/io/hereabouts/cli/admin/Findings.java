@@ -16,7 +16,12 @@ final class Findings {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    /** Prints the value if {@code --json} is given, else the lines; returns the exit code. */
+    /** Prints to standard error. */
+void warn(String text) {
+spec.commandLine().getErr().println("warning: " + text);
+}
+
+/** Prints the value if {@code --json} is given, else the lines; returns the exit code. */
     int report(Object value, List<?> lines, boolean ok) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {

@@ -17,16 +17,13 @@ import picocli.CommandLine.Spec;
 /** {@code overlay}: the commands for groups of field edges. */
 @Command(
         name = "overlay",
-        mixinStandardHelpOptions = true,
         description = "Sets up groups of field edges.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = OverlayCommand.Certificates.class)
 public final class OverlayCommand {
 
     /** {@code overlay certificates}. */
     @Command(
             name = "certificates",
-            mixinStandardHelpOptions = true,
             description = {
                 "Writes DIR/EDGE.p12, the overlay.keystore of each edge, and prints the file names.",
                 "The first run makes the group's authority, DIR/" + GroupKeys.AUTHORITY_FILE

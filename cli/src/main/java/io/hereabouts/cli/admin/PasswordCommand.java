@@ -15,7 +15,6 @@ import picocli.CommandLine.Spec;
 /** {@code password}. An argument would be there for all to see who list the processes. */
 @Command(
         name = "password",
-        mixinStandardHelpOptions = true,
         description = {
             "Prints the hash of a password for the security file (Argon2id); see docs/guides/security.md.",
             "Asks for the password at a terminal, else reads the first line of the standard input."

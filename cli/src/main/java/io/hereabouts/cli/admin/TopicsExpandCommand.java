@@ -26,7 +26,6 @@ import picocli.CommandLine.Spec;
 /** {@code topics expand}: more partitions for a system that runs. */
 @Command(
         name = "expand",
-        mixinStandardHelpOptions = true,
         description = {
             "Moves a running system to more partitions.",
             "Edges, routers and resolvers keep running: nothing is lost and the order of each entity stays. After"

@@ -43,7 +43,6 @@ import picocli.CommandLine.Spec;
 /** {@code replay}: historical readings to Kafka or through an edge, paced by event time. */
 @Command(
         name = "replay",
-        mixinStandardHelpOptions = true,
         description = {
             "Publishes the rows of CSV or NDJSON files, or the track points of GPX files, in the order of their event"
                     + " time, through Kafka itself or, with --mqtt, through an edge.",

@@ -76,7 +76,6 @@ public abstract class ComponentCommand implements Callable<Integer> {
     /** {@code router}. */
     @Command(
             name = "router",
-            mixinStandardHelpOptions = true,
             description = {
                 "Runs a router until SIGTERM. Several share the publications.",
                 "Waits for Kafka and its topics up to kafka.start-timeout; prints one line when it is ready."
@@ -90,7 +89,6 @@ public abstract class ComponentCommand implements Callable<Integer> {
     /** {@code resolver}. */
     @Command(
             name = "resolver",
-            mixinStandardHelpOptions = true,
             description = {
                 "Runs a resolver until SIGTERM. Several share the neighborhoods.",
                 "Waits for Kafka, its topics and the world up to kafka.start-timeout; prints one line when it is ready."
@@ -104,7 +102,6 @@ public abstract class ComponentCommand implements Callable<Integer> {
     /** {@code console}. */
     @Command(
             name = "console",
-            mixinStandardHelpOptions = true,
             description = {
                 "Runs the web console and the HTTP API until SIGTERM.",
                 "Set console.edge to the MQTT URL of an edge; prints its own URL when it is ready."
@@ -118,7 +115,6 @@ public abstract class ComponentCommand implements Callable<Integer> {
     /** {@code edge}. */
     @Command(
             name = "edge",
-            mixinStandardHelpOptions = true,
             description = {
                 "Runs an edge, an MQTT 5 broker, until SIGTERM. Each has an id and a port of its own.",
                 "Waits for Kafka and its topics up to kafka.start-timeout; prints one line when it is ready.",

@@ -36,7 +36,6 @@ import picocli.CommandLine.Spec;
 /** {@code demo}: everything at once, with a generated city. */
 @Command(
         name = "demo",
-        mixinStandardHelpOptions = true,
         description = {
             "Shows the whole path with a generated city.",
             "Starts the embedded stack, subscribes three neighborhoods and a plain topic filter, publishes readings of the"

@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
 /** {@code up}: the embedded stack until Ctrl-C. */
 @Command(
         name = "up",
-        mixinStandardHelpOptions = true,
         description = "Runs Kafka, resolver, router, an edge and the console in this process, until Ctrl-C.")
 public final class UpCommand implements Callable<Integer> {
 

@@ -39,7 +39,6 @@ import picocli.CommandLine.Spec;
 /** {@code resolve}: what a descriptor means, without subscribing. */
 @Command(
         name = "resolve",
-        mixinStandardHelpOptions = true,
         description = "Prints which entities a neighborhood descriptor means, stage by stage. Nothing is registered.")
 public final class ResolveCommand implements Callable<Integer> {
 

@@ -5,9 +5,7 @@ import picocli.CommandLine.Command;
 /** {@code world}: the physical entities. */
 @Command(
         name = "world",
-        mixinStandardHelpOptions = true,
         description = "Fills, changes, checks, lists and exports the world of physical entities.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             WorldImportCommand.class,
             WorldGenerateCommand.class,

@@ -31,7 +31,6 @@ import picocli.CommandLine.Spec;
 /** {@code world delete}. */
 @Command(
         name = "delete",
-        mixinStandardHelpOptions = true,
         description = {
             "Deletes entities by id, those of a category, or all. If an id is unknown, nothing is deleted.",
             "--category and --all show what would be deleted and ask first."

@@ -34,7 +34,6 @@ import picocli.CommandLine.Spec;
 /** {@code world export}. */
 @Command(
         name = "export",
-        mixinStandardHelpOptions = true,
         description = {
             "Writes the entities of the world as GeoJSON, in the order of their ids.",
             "To read them again: world import FILE --category-property categories"

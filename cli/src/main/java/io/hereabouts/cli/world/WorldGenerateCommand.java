@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
 /** {@code world generate}. */
 @Command(
         name = "generate",
-        mixinStandardHelpOptions = true,
         description = "Generates a city: zones, roads, car parks, detectors; the same for the same seed and size.")
 final class WorldGenerateCommand implements Callable<Integer> {
 

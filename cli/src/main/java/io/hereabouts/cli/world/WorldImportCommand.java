@@ -33,7 +33,6 @@ import picocli.CommandLine.Spec;
 /** {@code world import}. */
 @Command(
         name = "import",
-        mixinStandardHelpOptions = true,
         description = {
             "Reads entities from files, a manifest that names several files, or a query.",
             "A feature that is wrong is reported and counted, the rest is imported. Entities that exist are replaced."

@@ -25,7 +25,6 @@ import picocli.CommandLine.Spec;
 /** {@code world list}. */
 @Command(
         name = "list",
-        mixinStandardHelpOptions = true,
         description = "Lists how many entities each category has, or the entities of one.")
 final class WorldListCommand implements Callable<Integer> {
 

@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
 /** {@code world stats}. */
 @Command(
         name = "stats",
-        mixinStandardHelpOptions = true,
         description = "Counts the entities of the world by category and geometry type, and says where they are.")
 final class WorldStatsCommand implements Callable<Integer> {
 

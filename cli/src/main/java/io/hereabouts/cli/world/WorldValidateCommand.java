@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
 /** {@code world validate}. */
 @Command(
         name = "validate",
-        mixinStandardHelpOptions = true,
         description = {
             "Checks every entity of the world, or of files that were not imported yet.",
             "Exit code 1 when something is wrong. Files need no categories; without, every feature is checked."
