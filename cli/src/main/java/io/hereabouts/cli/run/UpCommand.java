@@ -1,5 +1,9 @@
 package io.hereabouts.cli.run;
 
+import java.util.stream.Stream;
+import io.hereabouts.cli.common.Plural;
+import io.hereabouts.schemas.mqtt.DropReason;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.console.ConsoleConfig;
@@ -61,16 +65,7 @@ public final class UpCommand implements Callable<Integer> {
             out.flush();
             end.await();
             health.stopping();
-            for (Counter counter :
-                    endpoint.metrics().find("hereabouts.edge.dropped").counters()) {
-                if (counter.count() > 0) {
-                    out.printf(
-                            "dropped %.0f at QoS %s: %s%n",
-                            counter.count(),
-                            counter.getId().getTag("qos"),
-                            counter.getId().getTag("reason"));
-                }
-            }
+            drops(endpoint.metrics()).forEach(out::println);
             return 0;
         } catch (StartException | IOException e) {
             throw new FailedException(String.valueOf(e.getMessage()));
@@ -78,4 +73,13 @@ public final class UpCommand implements Callable<Integer> {
             shutdown.complete();
         }
     }
+
+/** A line for each reason and QoS that the edge has counted drops for. */
+static List<String> drops(MeterRegistry metrics) {
+return Stream.of(DropReason.values())
+.flatMap(reason -> metrics.find("hereabouts.edge.dropped").tag("reason", reason.tag()).counters().stream()
+.filter(counter -> counter.count() > 0)
+.map(counter -> "dropped " + Plural.of((long) counter.count(), "message", "messages") + " at QoS " + counter.getId().getTag("qos") + ": " + reason.meaning()))
+.sorted().toList();
+}
 }
