@@ -41,11 +41,11 @@ class HiveMqClient {
                             Mqtt5UserProperties.builder().add("entity", args[2]).build())
                     .build());
             Mqtt5Publish got = publishes.receive();
-            StringBuilder told = new StringBuilder();
+            StringBuilder shown = new StringBuilder();
             got.getUserProperties()
                     .asList()
-                    .forEach(p -> told.append(p.getName()).append(':').append(p.getValue()).append(' '));
-            System.out.println("got " + got.getTopic() + " " + told
+                    .forEach(p -> shown.append(p.getName()).append(':').append(p.getValue()).append(' '));
+            System.out.println("got " + got.getTopic() + " " + shown
                     + new String(got.getPayloadAsBytes(), StandardCharsets.UTF_8));
         }
         client.disconnect();

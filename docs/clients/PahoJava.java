@@ -36,11 +36,11 @@ class PahoJava {
         client.setCallback(new MqttCallback() {
             @Override
             public void messageArrived(String topic, MqttMessage message) {
-                StringBuilder told = new StringBuilder();
+                StringBuilder shown = new StringBuilder();
                 message.getProperties()
                         .getUserProperties()
-                        .forEach(p -> told.append(p.getKey()).append(':').append(p.getValue()).append(' '));
-                System.out.println("got " + topic + " " + told + message);
+                        .forEach(p -> shown.append(p.getKey()).append(':').append(p.getValue()).append(' '));
+                System.out.println("got " + topic + " " + shown + message);
                 got.countDown();
             }
 

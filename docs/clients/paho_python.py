@@ -33,8 +33,8 @@ def on_subscribe(client, _userdata, _mid, reason_codes, *_):
 
 
 def on_message(client, _userdata, message):
-    told = dict(message.properties.UserProperty)
-    print(f"got {message.topic} entity:{told['entity']} neighborhood-id:{told['neighborhood-id']} {message.payload.decode()}")
+    props = dict(message.properties.UserProperty)
+    print(f"got {message.topic} entity:{props['entity']} neighborhood-id:{props['neighborhood-id']} {message.payload.decode()}")
     client.disconnect()
 
 

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 class DataDirectoryLockTest {
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldBelongToOneStackAtATime() throws Exception {
-        Path data = folder.resolve("a/b");
+        Path data = directory.resolve("a/b");
         try (DataDirectoryLock first = DataDirectoryLock.acquire(data)) {
             assertThat(first).isNotNull();
             assertThatThrownBy(() -> DataDirectoryLock.acquire(data))
@@ -30,8 +30,8 @@ class DataDirectoryLockTest {
     }
 
     @Test
-    void shouldSayWhichSettingNamesAFolderThatCannotBe() throws Exception {
-        Path file = Files.createFile(folder.resolve("file"));
+    void shouldSayWhichSettingNamesADirectoryThatCannotBe() throws Exception {
+        Path file = Files.createFile(directory.resolve("file"));
         assertThatThrownBy(() -> DataDirectoryLock.acquire(file))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(file + " cannot be the data directory: ")

@@ -16,7 +16,7 @@ class HivemqConfigTest {
     private static final int RECEIVE_MAXIMUM = 1_000;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldFindNothingWrongWithWhatAnEdgeNeeds() throws IOException {
@@ -63,11 +63,11 @@ class HivemqConfigTest {
 
     @Test
     void shouldRefuseAFileThatIsNotThereOrNotXml() throws IOException {
-        Path missing = folder.resolve("none.xml");
+        Path missing = directory.resolve("none.xml");
         assertThatThrownBy(() -> HivemqConfig.read(missing, name -> null))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("none.xml");
-        Path bad = Files.writeString(folder.resolve("bad.xml"), "<!DOCTYPE a SYSTEM 'b'><a/>");
+        Path bad = Files.writeString(directory.resolve("bad.xml"), "<!DOCTYPE a SYSTEM 'b'><a/>");
         assertThatThrownBy(() -> HivemqConfig.read(bad, name -> null))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("DOCTYPE");
@@ -75,7 +75,7 @@ class HivemqConfigTest {
 
     private HivemqConfig config(String body) throws IOException {
         Path file =
-                Files.writeString(folder.resolve("config.xml"), "<?xml version=\"1.0\"?><hivemq>" + body + "</hivemq>");
+                Files.writeString(directory.resolve("config.xml"), "<?xml version=\"1.0\"?><hivemq>" + body + "</hivemq>");
         return HivemqConfig.read(file, Map.of("QUEUE", "2000")::get);
     }
 }

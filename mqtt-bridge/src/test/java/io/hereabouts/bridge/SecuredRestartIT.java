@@ -91,7 +91,7 @@ class SecuredRestartIT {
     @Test
     void shouldResumeForTheSameUserWithTheSameAclAndRefuseOthers() throws Exception {
         leaveSession("same", "same-1");
-        secured.replace("# the same rights\n" + secured.text());
+        secured.replace("# the same permissions\n" + secured.text());
 
         Edge second = secured.persistentEdge("same");
         assertThat(secured.client(second, "same-1", "bob").tryConnect()).isEqualTo(0x87);

@@ -2,7 +2,7 @@ package io.hereabouts.router;
 
 import org.apache.kafka.common.serialization.Serializer;
 
-/** A framed value and the Kafka topic it goes to: a processor tells a sink by it where to send. */
+/** A framed value and the Kafka topic it goes to: the sink reads the destination from it. */
 final class AddressedValue {
 
     private final String topic;

@@ -66,7 +66,7 @@ final class FilterStore implements StateStore {
         return index;
     }
 
-    /** The offset of this store's Owner record, by which edges tell its task from earlier and later ones. */
+    /** The offset of this store's Owner record, by which edges distinguish its task from earlier and later ones. */
     long owner() {
         return owner;
     }

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.event;
 
+import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.model.geofence.Location;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Track {
 
-    private static final long MAX_LEAP = Duration.ofDays(1).toMillis();
+    private static final long MAX_LEAP = LastLocation.MAX_LEAP_MILLIS;
     private static final long MAX_CROSSING = Duration.ofMinutes(5).toMillis();
     private static final long NEVER = Long.MIN_VALUE / 4;
 

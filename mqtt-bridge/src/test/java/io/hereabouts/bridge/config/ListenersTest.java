@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ListenersTest {
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static EdgeConfig config(Map<String, String> settings) throws Exception {
         StackSettings loaded = Settings.load(Optional.empty(), settings, Map.of());
@@ -27,8 +27,8 @@ class ListenersTest {
     }
 
     private Map<String, String> good() throws Exception {
-        Path store = Files.writeString(folder.resolve("edge.p12"), "keys");
-        Path password = Files.writeString(folder.resolve("password"), "hidden\n");
+        Path store = Files.writeString(directory.resolve("edge.p12"), "keys");
+        Path password = Files.writeString(directory.resolve("password"), "hidden\n");
         return new HashMap<>(Map.of(
                 "mqtt.listeners",
                 "tls,websocket,secure-websocket",
@@ -107,7 +107,7 @@ class ListenersTest {
     void shouldNeedASecurityFileThatIsThereAndCounts() throws Exception {
         assertThatThrownBy(() -> config(Map.of("security.file", "/nowhere/security.yaml", "security.reload", "0s")))
                 .hasMessageContainingAll("security.file is '/nowhere/security.yaml'", "security.reload");
-        Path file = Files.writeString(folder.resolve("security.yaml"), "roles: {}");
+        Path file = Files.writeString(directory.resolve("security.yaml"), "roles: {}");
         assertThat(config(Map.of("security.file", file.toString())).mqtt().security())
                 .isPresent();
         assertThatThrownBy(() -> config(Map.of("security.file", file.toString(), "mqtt.allow-anonymous", "true")))

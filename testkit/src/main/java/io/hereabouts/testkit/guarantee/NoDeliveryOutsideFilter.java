@@ -50,7 +50,7 @@ public final class NoDeliveryOutsideFilter implements Guarantee {
             if (!published.contains(d.publication())) {
                 violations.add(key + " came, and nobody published it");
             } else if (refused.contains(d.publication())) {
-                violations.add(key + " came, and its publisher was told that it was refused");
+                violations.add(key + " came, although its PUBLISH was refused");
             } else if (e == null) {
                 violations.add(key + " came with neighborhoods " + d.neighborhoodIds()
                         + ", and no subscription of the client matches");

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The child's side of a {@link ChildProcess}: what its main method tells and hears over the standard streams. */
+/** The child's side of a {@link ChildProcess}: what its main method writes and reads on the standard streams. */
 public final class ParentProcess {
 
     static final String READY = "#ready";
