@@ -35,7 +35,7 @@ public final class ClientsCommand {
             })
     static final class ListAll extends EdgeQuery {
 
-        @Parameters(arity = "0..1", paramLabel = "TEXT", description = "only those with it in id, user or address")
+        @Parameters(arity = "0..1", paramLabel = "TEXT", description = "only clients whose id, user or address contains this")
         private String search = "";
 
         @Override

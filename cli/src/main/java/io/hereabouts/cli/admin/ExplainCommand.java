@@ -39,9 +39,9 @@ import picocli.CommandLine.Spec;
         name = "explain",
         description = {
             "Says why a client gets, or does not get, a publication.",
-            "For each of its subscriptions: what has to be so, from the subscription to the router, as Kafka has it.",
-            "Then what its edge says of it: what waits for it, what was dropped last. Changes nothing.",
-            "Exit code 0 if it gets it by one of them, 1 if by none."
+            "Checks each of its subscriptions, from the topic filter to the router.",
+"Then shows its queue and its last drop, as its edge reports them. Changes nothing.",
+"Exit code 0 if a subscription gets the publication, else 1."
         })
 public final class ExplainCommand implements Callable<Integer> {
 
@@ -54,13 +54,13 @@ public final class ExplainCommand implements Callable<Integer> {
     @Option(names = "--client", paramLabel = "ID", required = true, description = "client id of the subscriber")
     private String client = "";
 
-    @Option(names = "--entity", paramLabel = "ID", description = "that is published about")
+    @Option(names = "--entity", paramLabel = "ID", description = "entity of the publication")
     private @Nullable String entity;
 
-    @Option(names = "--location", paramLabel = "POINT", description = "of the publication")
+    @Option(names = "--location", paramLabel = "POINT", description = "location of the publication")
     private @Nullable String location;
 
-    @Option(names = "--geofence", paramLabel = "FENCE", description = "of the publication")
+    @Option(names = "--geofence", paramLabel = "FENCE", description = "geofence of the publication")
     private @Nullable String geofence;
 
     @Option(
@@ -69,7 +69,7 @@ public final class ExplainCommand implements Callable<Integer> {
             description = "its payload, for content filters and device rules")
     private String payload = "";
 
-    @Option(names = "--topic", paramLabel = "NAME", description = "topic name that is published to; default: any")
+    @Option(names = "--topic", paramLabel = "NAME", description = "topic name of the publication; default: any")
     private @Nullable String topic;
 
     @Mixin

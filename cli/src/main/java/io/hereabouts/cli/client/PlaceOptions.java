@@ -24,7 +24,8 @@ final class PlaceOptions {
     @Option(
             names = "--geofence",
             paramLabel = "FENCE",
-            description = "where the other side must be: WKT, GeoJSON, 'CIRCLE (lon lat, metres)', 'AROUND (metres)',"
+            description = "where publishers (for sub) or subscribers (for pub) must be:"
++ " WKT, GeoJSON, 'CIRCLE (lon lat, metres)', 'AROUND (metres)',"
                     + " 'ENVELOPE (west, east, north, south)', for sub 'ENTITY (id)'; or a file with one")
     private @Nullable String geofence;
 

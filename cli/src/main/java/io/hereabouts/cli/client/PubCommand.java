@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 /** {@code pub}: publishes, like mosquitto_pub, about an entity. */
 @Command(
         name = "pub",
-        description = "Publishes one message, or a line each of standard input, about an entity if one is given.")
+        description = "Publishes one message, or one for each line of standard input, about an entity if one is given.")
 public final class PubCommand implements Callable<Integer> {
 
     @Mixin

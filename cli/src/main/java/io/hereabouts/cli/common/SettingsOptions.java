@@ -25,7 +25,7 @@ public final class SettingsOptions {
     @Option(
             names = "--kafka",
             paramLabel = "HOST:PORT",
-            description = "where Kafka is; default: 127.0.0.1 at kafka.port, where the command up starts one")
+            description = "bootstrap servers; default: the Kafka that 'hereabouts up' starts on this machine")
     private @Nullable String kafka;
 
     /** The settings; more important ones of the command itself go on top. */

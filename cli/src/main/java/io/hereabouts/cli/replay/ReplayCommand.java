@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Exit code 0: done; 1: failure: the other side failed or refused publications, a file broke off,"
+            "Exit code 0: done; 1: Kafka or the edge failed or refused publications, a file was truncated,"
                     + " or no line was good; 2: wrong use, mapping or file.",
             "TIME is 2024-03-31T05:00+02:00, or without offset in the time zone of the mapping, or a date."
         })

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Shows the whole path with a generated city.",
+            "Runs the whole stack with a generated city, and publishes and subscribes in it.",
             "Starts the embedded stack, subscribes three neighborhoods and a plain topic filter, publishes readings of the"
                     + " city's detectors, lets buses enter and leave a depot, and prints what arrives."
                     + " Exit code 0 if all that was expected came."

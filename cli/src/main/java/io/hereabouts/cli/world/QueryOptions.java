@@ -19,7 +19,7 @@ final class QueryOptions {
     @Option(
             names = "--from-url",
             paramLabel = "URL",
-            description = "of the PostGIS database to ask, jdbc:postgresql://host:port/database")
+            description = "PostGIS database to query: jdbc:postgresql://host:port/database")
     private @Nullable String url;
 
     @Option(

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 /** {@code resolve}: what a descriptor means, without subscribing. */
 @Command(
         name = "resolve",
-        description = "Prints which entities a neighborhood descriptor means, stage by stage. Nothing is registered.")
+        description = "Prints the entities of a neighborhood, stage by stage, without subscribing.")
 public final class ResolveCommand implements Callable<Integer> {
 
     @Mixin

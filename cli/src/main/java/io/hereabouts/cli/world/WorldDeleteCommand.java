@@ -40,7 +40,7 @@ final class WorldDeleteCommand implements Callable<Integer> {
     @Mixin
     private SettingsOptions options;
 
-    @Parameters(arity = "0..*", paramLabel = "ID", description = "of an entity; @FILE stands for the ids in a file")
+    @Parameters(arity = "0..*", paramLabel = "ID", description = "entity id; @FILE stands for the ids in a file")
     private List<String> given = List.of();
 
     @Option(names = "--category", paramLabel = "PATH", description = "delete the entities of this category and below")

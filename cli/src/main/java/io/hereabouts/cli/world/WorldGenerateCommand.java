@@ -32,7 +32,7 @@ final class WorldGenerateCommand implements Callable<Integer> {
             names = "--size",
             paramLabel = "N",
             defaultValue = "6",
-            description = "zones a side, 3 to 200; default ${DEFAULT-VALUE}")
+            description = "zones along each side, 3 to 200; default ${DEFAULT-VALUE}")
     private int size;
 
     @Option(names = "--json", description = "print the summary as JSON")

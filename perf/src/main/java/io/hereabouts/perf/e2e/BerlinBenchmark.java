@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The paper's real-world run from socket to socket. It starts a stack of its own, since the ids of the city could be
+ * The real-world run of spaPS from socket to socket. It starts a stack of its own, since the ids of the city could be
  * those of a running one.
  */
 @Command(

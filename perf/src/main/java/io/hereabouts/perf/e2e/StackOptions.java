@@ -1,5 +1,6 @@
 package io.hereabouts.perf.e2e;
 
+import picocli.CommandLine.Help.Visibility;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import java.util.LinkedHashMap;
@@ -18,7 +19,7 @@ final class StackOptions implements Benchmark.Options {
     @Option(names = "--mqtt", paramLabel = "HOST:PORT", description = "an edge of the running stack")
     private @Nullable String mqtt;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "a setting of the stack")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", showDefaultValue = Visibility.NEVER, description = "a setting of the stack")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     /** {@code host:port} of the running stack's Kafka; null if a stack is to be started. */

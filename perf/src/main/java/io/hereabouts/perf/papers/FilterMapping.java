@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Finds the neighborhoods of a publication's entity: the paper's <em>spatial filter mapping</em>, in memory or in a
+ * Finds the neighborhoods of a publication's entity: spaPS's <em>spatial filter mapping</em>, in memory or in a
  * database. For one thread.
  *
  * @see <a href="https://arxiv.org/abs/2608.25728">Ungrund, Rothermel, Bhowmik: A Spatially-Aware Publish-Subscribe

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * The experiments of the paper that Hereabouts follows, each with the growth that its two modes must have. Finding the
+ * The experiments of spaPS, each with the growth that its two modes must have. Finding the
  * neighborhoods of a publication must not grow faster than the logarithm of what is held: in memory that is the processor's
  * caches, in a database also the depth of a B-tree. Adding and resolving are linear in what is added and looked at.
  *

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "papers",
         mixinStandardHelpOptions = true,
-        description = "Repeats the experiments of the papers that Hereabouts implements.",
+        description = "Repeats the experiments of spaPS, GeoBroker and MFT-PubSub; see ARCHITECTURE.md.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             SyntheticBenchmark.class,

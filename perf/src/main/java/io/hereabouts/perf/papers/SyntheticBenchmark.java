@@ -31,13 +31,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The experiments of the paper, in memory and in the database, with what must come out as targets: the growth of either
+ * The experiments of spaPS, in memory and in the database, with what must come out as targets: the growth of either
  * mode, and that memory is the faster one everywhere.
  */
 @Command(
         name = "synthetic",
         description = {
-            "Repeats the experiments of the paper on synthetic data, in memory and in a database.",
+            "Repeats the experiments of spaPS on synthetic data, in memory and in a database.",
             "Exit code 1 if a curve has an unexpected shape, or memory is not faster everywhere."
         })
 final class SyntheticBenchmark extends Benchmark {

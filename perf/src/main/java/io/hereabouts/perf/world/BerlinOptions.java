@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import picocli.CommandLine.Option;
 
 /**
- * The options of the paper's real-world run: detectors and roads of Berlin publish, and neighborhoods are what
+ * The options of spaPS's real-world run: detectors and roads of Berlin publish, and neighborhoods are what
  * intersects areas of the city.
  */
 public final class BerlinOptions implements Benchmark.Options {
