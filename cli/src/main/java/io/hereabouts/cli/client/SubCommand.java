@@ -42,11 +42,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code sub}: subscribes and prints what comes, like mosquitto_sub, with a neighborhood. */
+/** {@code sub}: subscribes and prints what arrives, like mosquitto_sub, with a neighborhood. */
 @Command(
         name = "sub",
         
-        description = "Subscribes to topic filters, within a neighborhood or geofence if given, and prints what comes.")
+        description = "Subscribes to topic filters, within a neighborhood or geofence if given, and prints what arrives.")
 public final class SubCommand implements Callable<Integer> {
 
     @Mixin
