@@ -1,6 +1,5 @@
 package io.hereabouts.cli;
 
-import picocli.CommandLine.Model.CommandSpec;
 import io.hereabouts.cli.admin.ClientsCommand;
 import io.hereabouts.cli.admin.DevicesCommand;
 import io.hereabouts.cli.admin.DoctorCommand;
@@ -26,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
@@ -77,17 +77,17 @@ public final class Hereabouts {
     }
 
     /** Adds {@code --help} and {@code --version}, except to MQTT clients: their {@code -h} is the host. */
-private static CommandLine withStandardOptions(CommandLine command) {
-CommandSpec spec = command.getCommandSpec().versionProvider(new Version());
-if (spec.findOption("--help") == null) {
-spec.mixinStandardHelpOptions(true);
-}
-spec.usageMessage().synopsisSubcommandLabel("COMMAND");
-command.getSubcommands().values().forEach(Hereabouts::withStandardOptions);
-return command;
-}
+    private static CommandLine withStandardOptions(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec().versionProvider(new Version());
+        if (spec.findOption("--help") == null) {
+            spec.mixinStandardHelpOptions(true);
+        }
+        spec.usageMessage().synopsisSubcommandLabel("COMMAND");
+        command.getSubcommands().values().forEach(Hereabouts::withStandardOptions);
+        return command;
+    }
 
-private static int wrongUse(ParameterException e, String[] args) {
+    private static int wrongUse(ParameterException e, String[] args) {
         CommandLine command = e.getCommandLine();
         PrintWriter err = command.getErr();
         err.println("hereabouts: " + oneLine(e.getMessage()) + "; see '"

@@ -308,13 +308,13 @@ class HereaboutsTest {
     }
 
     @Test
-void shouldShowTheVersionAfterASubcommand() {
-assertThat(run("world", "list", "--version")).isZero();
-assertThat(out.toString()).startsWith("hereabouts development build");
-}
+    void shouldShowTheVersionAfterASubcommand() {
+        assertThat(run("world", "list", "--version")).isZero();
+        assertThat(out.toString()).startsWith("hereabouts development build");
+    }
 
-@Test
-void shouldHaveHelpForEveryCommand() {
+    @Test
+    void shouldHaveHelpForEveryCommand() {
         List<CommandLine> commands = new ArrayList<>(List.of(Hereabouts.commandLine()));
         for (int i = 0; i < commands.size(); i++) {
             CommandLine command = commands.get(i);

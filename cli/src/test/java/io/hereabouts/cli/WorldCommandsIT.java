@@ -262,8 +262,7 @@ class WorldCommandsIT {
     @Test
     @Order(30)
     void shouldResolve() throws Exception {
-        assertThat(kafka("resolve", path("near.json")).out())
-                .contains("stage 0: 1 entity, selected", "  d1");
+        assertThat(kafka("resolve", path("near.json")).out()).contains("stage 0: 1 entity, selected", "  d1");
         assertThat(kafka("resolve", path("near.json"), "--json")
                         .json()
                         .path("selected")

@@ -452,10 +452,7 @@ class FieldEdgeIT {
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(again.payloads()).containsExactlyInAnyOrderElementsOf(expected));
             again.disconnect();
-            await().until(() -> stack.kafka
-                    .east
-                    .subscriptions("$field/misc")
-                    .isEmpty());
+            await().until(() -> stack.kafka.east.subscriptions("$field/misc").isEmpty());
             depot.blocking()
                     .publish(MqttPackets.message("plan", QOS_1, "", "entity", "e")
                             .extend()

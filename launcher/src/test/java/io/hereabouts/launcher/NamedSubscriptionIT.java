@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAckReasonCode;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.diagnostics.ClientReport;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.model.geofence.Area;
@@ -387,8 +386,7 @@ class NamedSubscriptionIT {
     }
 
     private static void awaitServed(Edge edge, String client, Predicate<Constraint> test) {
-        await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(
-                        edge.subscriptions(client))
+        await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(edge.subscriptions(client))
                 .map(served -> served.subscription().constraint())
                 .filteredOn(Constraint::isByTopic)
                 .isNotEmpty()

@@ -10,7 +10,6 @@ import io.hereabouts.bridge.delivery.KafkaDeliveryLog;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
-import io.hereabouts.bridge.diagnostics.ClientReport;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.hivemq.HiveMqBroker;
 import io.hereabouts.bridge.hivemq.Interceptors;
@@ -183,8 +182,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
     }
 
     /** See {@link ClientReports#served}. */
-public List<ClientReports.Served> subscriptions(String client) {
-return clients.served(client);
+    public List<ClientReports.Served> subscriptions(String client) {
+        return clients.served(client);
     }
 
     /** Serves the {@link EdgeRoutes} there, and publishes the address in the edge's lease. */

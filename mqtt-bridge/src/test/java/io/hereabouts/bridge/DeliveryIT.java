@@ -20,8 +20,6 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +143,11 @@ class DeliveryIT {
     }
 
     private static Publication foreign(int qos, String topic, @Nullable String responseTopic, String property) {
-        return TestPublications.publication(topic, "id", qos, topic + " " + responseTopic + " " + property).setPublisher("foreign").setResponseTopic(responseTopic).setUserProperties(List.of(new UserProperty("k", property))).build();
+        return TestPublications.publication(topic, "id", qos, topic + " " + responseTopic + " " + property)
+                .setPublisher("foreign")
+                .setResponseTopic(responseTopic)
+                .setUserProperties(List.of(new UserProperty("k", property)))
+                .build();
     }
 
     @Test

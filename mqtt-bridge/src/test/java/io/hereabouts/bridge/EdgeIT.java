@@ -66,9 +66,7 @@ class EdgeIT {
                 client.connect(new byte[] {'c'}, "", "", new byte[0]);
                 assertThat(client.reason()).isZero();
                 client.unsubscribeAndSubscribe("before", "neighborhood", Map.of("t/1", ZONE, "t/2", other));
-                await().untilAsserted(
-                                () -> assertThat(edge.subscriptions("c"))
-                                        .hasSize(2));
+                await().untilAsserted(() -> assertThat(edge.subscriptions("c")).hasSize(2));
             }
         }
     }

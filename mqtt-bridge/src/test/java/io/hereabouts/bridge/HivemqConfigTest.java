@@ -74,8 +74,8 @@ class HivemqConfigTest {
     }
 
     private HivemqConfig config(String body) throws IOException {
-        Path file =
-                Files.writeString(directory.resolve("config.xml"), "<?xml version=\"1.0\"?><hivemq>" + body + "</hivemq>");
+        Path file = Files.writeString(
+                directory.resolve("config.xml"), "<?xml version=\"1.0\"?><hivemq>" + body + "</hivemq>");
         return HivemqConfig.read(file, Map.of("QUEUE", "2000")::get);
     }
 }

@@ -11,13 +11,11 @@ import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
 import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -160,7 +158,7 @@ class RoamingIT {
         MqttTestClient.create(west.port(), "anew").startSession(HOUR).disconnect();
 
         MqttTestClient back = resume(east, "anew");
-        assertThat(east.client("anew").orElseThrow().subscriptions()).isEmpty();
+        assertThat(east.subscriptions("anew")).isEmpty();
         back.subscribe("anew", QOS_1, "neighborhood", ZONE);
         publish("anew", 1, List.of("of the new one"));
         await().untilAsserted(() -> assertThat(back.payloads()).containsExactly("of the new one"));
@@ -212,6 +210,7 @@ class RoamingIT {
     }
 
     private static byte[] publication(String topic, int number) {
-        return Framing.encode(TestPublications.publication(topic, topic + number, 1, String.valueOf(number)).build());
+        return Framing.encode(TestPublications.publication(topic, topic + number, 1, String.valueOf(number))
+                .build());
     }
 }

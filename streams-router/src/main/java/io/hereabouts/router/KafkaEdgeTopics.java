@@ -1,8 +1,8 @@
 package io.hereabouts.router;
 
-import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.schemas.ops.HealthCheck;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +36,8 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
     private final Admin admin;
     private final EdgeLiveness liveness;
     private final Map<EdgeId, EdgeTopic> topics = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService checks = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-router-edges"));
+    private final ScheduledExecutorService checks =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-router-edges"));
 
     KafkaEdgeTopics(RouterConfig config) {
         this.catalogue = config.topics();

@@ -6,7 +6,6 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * How a router runs. Immutable; all values that are out of range are reported together: by the name of their setting if
@@ -35,7 +34,6 @@ public record RouterConfig(
         Duration commitInterval,
         Duration sessionTimeout,
         Duration transactionTimeout,
-        
         Duration edgeCheckInterval,
         Duration edgeTimeout) {
 
@@ -90,7 +88,6 @@ public record RouterConfig(
                 commitInterval,
                 sessionTimeout,
                 transactionTimeout,
-                
                 edgeCheckInterval,
                 edgeTimeout);
     }
@@ -176,7 +173,6 @@ public record RouterConfig(
                     commitInterval,
                     sessionTimeout,
                     transactionTimeout,
-                    
                     edgeCheckInterval,
                     edgeTimeout);
         }

@@ -8,15 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code clients}: who has a session, on which edge? */
 @Command(
@@ -35,17 +31,18 @@ public final class ClientsCommand {
             })
     static final class ListAll extends EdgeQuery {
 
-        @Parameters(arity = "0..1", paramLabel = "TEXT", description = "only clients whose id, user or address contains this")
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "TEXT",
+                description = "only clients whose id, user or address contains this")
         private String search = "";
 
         @Override
         int ask(Edges edges, Findings findings) {
-                Edges.Listing<ClientInfo> all = allPages(paging -> edges.clients(search, paging));
-                all.unreachable()
-                        .forEach((edge, why) ->
-                                findings.warn("edge " + edge + " is left out: " + why));
-                return findings.report(
-                        all.items(), table(all.items()), all.unreachable().isEmpty());
+            Edges.Listing<ClientInfo> all = allPages(paging -> edges.clients(search, paging));
+            all.unreachable().forEach((edge, why) -> findings.warn("edge " + edge + " is left out: " + why));
+            return findings.report(
+                    all.items(), table(all.items()), all.unreachable().isEmpty());
         }
     }
 
@@ -59,24 +56,24 @@ public final class ClientsCommand {
 
         @Override
         int ask(Edges edges, Findings findings) {
-                Edges own = edges.of(client);
-                ClientInfo info = own.diagnose(client, Map.of()).client();
-                Edges.Listing<SubscriptionInfo> all = allPages(paging -> own.subscriptions(client, paging));
-                Table subscriptions = new Table().row("TOPIC FILTER", "QOS", "NAME", "STATE", "USER PROPERTIES");
-                all.items()
-                        .forEach(each -> subscriptions.row(
-                                each.topicFilter(),
-                                each.qos(),
-                                each.name(),
-                                each.active() ? "active" : each.waitingFor(),
-                                each.properties().entrySet().stream()
-                                        .map(Object::toString)
-                                        .collect(Collectors.joining("; "))));
-                List<String> lines = new ArrayList<>(table(List.of(info)));
-                lines.addAll(List.of(lastDrop(info), ""));
-                lines.addAll(subscriptions.lines());
-                return findings.report(
-                        new Shown(info, all.items()), lines, all.unreachable().isEmpty());
+            Edges own = edges.of(client);
+            ClientInfo info = own.diagnose(client, Map.of()).client();
+            Edges.Listing<SubscriptionInfo> all = allPages(paging -> own.subscriptions(client, paging));
+            Table subscriptions = new Table().row("TOPIC FILTER", "QOS", "NAME", "STATE", "USER PROPERTIES");
+            all.items()
+                    .forEach(each -> subscriptions.row(
+                            each.topicFilter(),
+                            each.qos(),
+                            each.name(),
+                            each.active() ? "active" : each.waitingFor(),
+                            each.properties().entrySet().stream()
+                                    .map(Object::toString)
+                                    .collect(Collectors.joining("; "))));
+            List<String> lines = new ArrayList<>(table(List.of(info)));
+            lines.addAll(List.of(lastDrop(info), ""));
+            lines.addAll(subscriptions.lines());
+            return findings.report(
+                    new Shown(info, all.items()), lines, all.unreachable().isEmpty());
         }
     }
 
@@ -95,15 +92,15 @@ public final class ClientsCommand {
 
         @Override
         int ask(Edges edges, Findings findings) {
-                if (endSession) {
-                    edges.endSession(client);
-                } else {
-                    edges.disconnect(client);
-                }
-                return findings.report(
-                        new Done(client, endSession),
-                        List.of((endSession ? "ended the session of " : "disconnected ") + client),
-                        true);
+            if (endSession) {
+                edges.endSession(client);
+            } else {
+                edges.disconnect(client);
+            }
+            return findings.report(
+                    new Done(client, endSession),
+                    List.of((endSession ? "ended the session of " : "disconnected ") + client),
+                    true);
         }
     }
 

@@ -3,16 +3,11 @@ package io.hereabouts.cli.admin;
 import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.schemas.ops.EdgeSummary;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code edges}: which edges are there, and how are they? */
-@Command(
-        name = "edges",
-        description = "Shows the edges.",
-        subcommands = EdgesCommand.ListAll.class)
+@Command(name = "edges", description = "Shows the edges.", subcommands = EdgesCommand.ListAll.class)
 public final class EdgesCommand {
 
     private EdgesCommand() {}
@@ -27,9 +22,9 @@ public final class EdgesCommand {
 
         @Override
         int ask(Edges edges, Findings findings) {
-                List<EdgeSummary> all = edges.summaries();
-                return findings.report(all, lines(all), all.stream().allMatch(edge -> edge.reasons()
-                        .isEmpty()));
+            List<EdgeSummary> all = edges.summaries();
+            return findings.report(all, lines(all), all.stream().allMatch(edge -> edge.reasons()
+                    .isEmpty()));
         }
     }
 

@@ -30,9 +30,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code explain}: why did I not get it? */
 @Command(
@@ -40,8 +38,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Says why a client gets, or does not get, a publication.",
             "Checks each of its subscriptions, from the topic filter to the router.",
-"Then shows its queue and its last drop, as its edge reports them. Changes nothing.",
-"Exit code 0 if a subscription gets the publication, else 1."
+            "Then shows its queue and its last drop, as its edge reports them. Changes nothing.",
+            "Exit code 0 if a subscription gets the publication, else 1."
         })
 public final class ExplainCommand implements Callable<Integer> {
 

@@ -17,11 +17,11 @@ final class Findings {
     private CommandSpec spec;
 
     /** Prints to standard error. */
-void warn(String text) {
-spec.commandLine().getErr().println("warning: " + text);
-}
+    void warn(String text) {
+        spec.commandLine().getErr().println("warning: " + text);
+    }
 
-/** Prints the value if {@code --json} is given, else the lines; returns the exit code. */
+    /** Prints the value if {@code --json} is given, else the lines; returns the exit code. */
     int report(Object value, List<?> lines, boolean ok) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {

@@ -36,7 +36,10 @@ final class TopicsExpandCommand implements Callable<Integer> {
     @Mixin
     private SettingsOptions options;
 
-    @Option(names = "--partitions", paramLabel = "N", description = "new number of partitions of publications and filters")
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "new number of partitions of publications and filters")
     private int partitions;
 
     @Option(names = "--dry-run", description = "say what would be done, and do nothing")

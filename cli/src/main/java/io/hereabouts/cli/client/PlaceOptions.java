@@ -25,7 +25,7 @@ final class PlaceOptions {
             names = "--geofence",
             paramLabel = "FENCE",
             description = "where publishers (for sub) or subscribers (for pub) must be:"
-+ " WKT, GeoJSON, 'CIRCLE (lon lat, metres)', 'AROUND (metres)',"
+                    + " WKT, GeoJSON, 'CIRCLE (lon lat, metres)', 'AROUND (metres)',"
                     + " 'ENVELOPE (west, east, north, south)', for sub 'ENTITY (id)'; or a file with one")
     private @Nullable String geofence;
 

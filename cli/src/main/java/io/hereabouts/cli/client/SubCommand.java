@@ -45,8 +45,8 @@ import picocli.CommandLine.Spec;
 /** {@code sub}: subscribes and prints what arrives, like mosquitto_sub, with a neighborhood. */
 @Command(
         name = "sub",
-        
-        description = "Subscribes to topic filters, within a neighborhood or geofence if given, and prints what arrives.")
+        description =
+                "Subscribes to topic filters, within a neighborhood or geofence if given, and prints what arrives.")
 public final class SubCommand implements Callable<Integer> {
 
     @Mixin
@@ -71,7 +71,10 @@ public final class SubCommand implements Callable<Integer> {
     @Option(names = "--neighborhood-id", paramLabel = "ID", description = "name of the neighborhood for this client")
     private @Nullable String neighborhoodId;
 
-    @Option(names = "--geofence-id", paramLabel = "ID", description = "name of the geofence, which each delivery carries")
+    @Option(
+            names = "--geofence-id",
+            paramLabel = "ID",
+            description = "name of the geofence, which each delivery carries")
     private @Nullable String geofenceId;
 
     @Option(names = "--content-filter", paramLabel = "CEL", description = "such as 'payload.speed > 50'")
@@ -86,7 +89,10 @@ public final class SubCommand implements Callable<Integer> {
     @Option(names = "--dwell", paramLabel = "SECONDS", description = "time from enter to the event dwell")
     private @Nullable String dwell;
 
-    @Option(names = "--hysteresis", paramLabel = "METRES", description = "how far outside a fix must be to exit; default 20")
+    @Option(
+            names = "--hysteresis",
+            paramLabel = "METRES",
+            description = "how far outside a fix must be to exit; default 20")
     private @Nullable String hysteresis;
 
     @Option(names = "-C", paramLabel = "COUNT", description = "stop after this many publications")

@@ -1,21 +1,19 @@
 package io.hereabouts.cli.run;
 
-import java.util.stream.Stream;
-import io.hereabouts.cli.common.Plural;
-import io.hereabouts.schemas.mqtt.DropReason;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.console.ConsoleConfig;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.ShutdownHook;
 import io.hereabouts.launcher.StartException;
 import io.hereabouts.launcher.Wiring;
+import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
-import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -23,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -74,12 +73,15 @@ public final class UpCommand implements Callable<Integer> {
         }
     }
 
-/** A line for each reason and QoS that the edge has counted drops for. */
-static List<String> drops(MeterRegistry metrics) {
-return Stream.of(DropReason.values())
-.flatMap(reason -> metrics.find("hereabouts.edge.dropped").tag("reason", reason.tag()).counters().stream()
-.filter(counter -> counter.count() > 0)
-.map(counter -> "dropped " + Plural.of((long) counter.count(), "message", "messages") + " at QoS " + counter.getId().getTag("qos") + ": " + reason.meaning()))
-.sorted().toList();
-}
+    /** A line for each reason and QoS that the edge has counted drops for. */
+    static List<String> drops(MeterRegistry metrics) {
+        return Stream.of(DropReason.values())
+                .flatMap(reason ->
+                        metrics.find("hereabouts.edge.dropped").tag("reason", reason.tag()).counters().stream()
+                                .filter(counter -> counter.count() > 0)
+                                .map(counter -> "dropped " + Plural.of((long) counter.count(), "message", "messages")
+                                        + " at QoS " + counter.getId().getTag("qos") + ": " + reason.meaning()))
+                .sorted()
+                .toList();
+    }
 }

@@ -37,9 +37,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code resolve}: what a descriptor means, without subscribing. */
-@Command(
-        name = "resolve",
-        description = "Prints the entities of a neighborhood, stage by stage, without subscribing.")
+@Command(name = "resolve", description = "Prints the entities of a neighborhood, stage by stage, without subscribing.")
 public final class ResolveCommand implements Callable<Integer> {
 
     @Mixin

@@ -23,9 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code world list}. */
-@Command(
-        name = "list",
-        description = "Lists how many entities each category has, or the entities of one.")
+@Command(name = "list", description = "Lists how many entities each category has, or the entities of one.")
 final class WorldListCommand implements Callable<Integer> {
 
     @Mixin

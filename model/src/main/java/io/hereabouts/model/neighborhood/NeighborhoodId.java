@@ -1,10 +1,6 @@
 package io.hereabouts.model.neighborhood;
 
 import io.hereabouts.model.text.Sha256;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.HexFormat;
 
 /**

@@ -64,8 +64,12 @@ public final class ClientReports {
      * @throws IllegalStateException if the edge's thread does not answer within 5 s
      */
     public List<Served> served(String client) {
-        return Futures.await(loop.submit(() -> subscriptions.table().ofClient(client).stream()
-                .map(each -> new Served(each, subscriptions.waitingFor(each))).toList()), TIMEOUT, "look up a client");
+        return Futures.await(
+                loop.submit(() -> subscriptions.table().ofClient(client).stream()
+                        .map(each -> new Served(each, subscriptions.waitingFor(each)))
+                        .toList()),
+                TIMEOUT,
+                "look up a client");
     }
 
     /** The clients whose id, user or address contains the text in any case, by id. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record LastLocation(Location location, float accuracy, long time, long receivedAt, long unconfirmedTime) {
 
     /** A date that is further ahead may be that of a wrong clock. */
-public static final long MAX_LEAP_MILLIS = Duration.ofDays(1).toMillis();
+    public static final long MAX_LEAP_MILLIS = Duration.ofDays(1).toMillis();
 
     /**
      * What holds after a report. One that is dated more than a day after the last is used, but advances the time only

@@ -1,11 +1,11 @@
 package io.hereabouts.bridge.security;
 
-import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.bridge.config.SecuritySettings;
 import io.hereabouts.bridge.config.WatchedFile;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.ops.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +32,8 @@ public final class AccessControl implements AutoCloseable {
     private final WatchedFile<Policy> file;
     private final AuthenticationExecutor executor = new AuthenticationExecutor();
     private final LoginRateLimiter failures = new LoginRateLimiter();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-access-timer"));
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-access-timer"));
     private final InstantSource clock;
 
     private AccessControl(

@@ -1,15 +1,11 @@
 package io.hereabouts.bridge.security;
 
-import io.hereabouts.model.text.Sha256;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.topic.TopicFilter;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

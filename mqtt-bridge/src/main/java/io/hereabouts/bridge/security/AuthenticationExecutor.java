@@ -27,7 +27,8 @@ final class AuthenticationExecutor implements AutoCloseable {
 
     AuthenticationExecutor() {
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        this.threads = new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, newestFirst(), DaemonThreads.named("hereabouts-access"));
+        this.threads = new ThreadPoolExecutor(
+                count, count, 0, TimeUnit.SECONDS, newestFirst(), DaemonThreads.named("hereabouts-access"));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.security;
 
-import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.bridge.neighborhood.MembershipCache;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.model.entity.Category;
@@ -9,6 +8,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.ops.DaemonThreads;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +35,8 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
     private final Set<TopicFollower> followers = new HashSet<>();
 
     /** Loads entities for a changed security file: that may take long, and the file may change again meanwhile. */
-    private final ScheduledExecutorService loader = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-access-entities"));
+    private final ScheduledExecutorService loader =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-access-entities"));
 
     private volatile @Nullable EntityReader entities;
     private volatile @Nullable MembershipCache members;

@@ -1,16 +1,13 @@
 package io.hereabouts.bridge.security;
 
-import io.hereabouts.model.text.Sha256;
 import io.hereabouts.bridge.runtime.LruCache;
 import io.hereabouts.bridge.security.AuthenticationResult.Admitted;
 import io.hereabouts.bridge.security.AuthenticationResult.Denied;
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.ops.HttpStatusException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;

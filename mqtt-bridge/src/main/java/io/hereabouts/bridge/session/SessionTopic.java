@@ -1,12 +1,11 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.schemas.ops.DaemonThreads;
-import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.schemas.kafka.SessionRegistry;
 import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.ops.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -71,8 +70,7 @@ public final class SessionTopic implements SessionStore {
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, Integer.MAX_VALUE);
         KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings);
-        ExecutorService thread =
-                Executors.newSingleThreadExecutor(DaemonThreads.named(runtime.clientId("commits")));
+        ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named(runtime.clientId("commits")));
         runtime.own(() -> {
             thread.shutdownNow();
             producer.close(Duration.ZERO);

@@ -4,11 +4,6 @@ import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
-import java.util.HexFormat;
 
 /**
  * The hidden topics under which the broker keeps neighborhood subscriptions: {@code $hereabouts/n/<hash of client and

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.schemas.avro.Publication;
-import java.nio.ByteBuffer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +28,10 @@ class ExpiryTest {
     }
 
     private static Publication publication(String edge, @Nullable Long expirySeconds) {
-        return TestPublications.publication("t", "id", 1, "").setEdge(edge).setEventTime(TAKEN).setMessageExpiryInterval(expirySeconds).build();
+        return TestPublications.publication("t", "id", 1, "")
+                .setEdge(edge)
+                .setEventTime(TAKEN)
+                .setMessageExpiryInterval(expirySeconds)
+                .build();
     }
 }

@@ -19,7 +19,6 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.Keys;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +52,10 @@ class FanOutTest {
     }
 
     private static Publication publication(String topic, int qos, String publisher) {
-        return TestPublications.publication(topic, "id", qos, "").setPublisher(publisher).setEdge("edge").build();
+        return TestPublications.publication(topic, "id", qos, "")
+                .setPublisher(publisher)
+                .setEdge("edge")
+                .build();
     }
 
     private void member(String client, String share, String id, NeighborhoodId n, int qos, @Nullable Integer si) {

@@ -33,7 +33,10 @@ public final class ScriptedLog implements DeliveryLog {
 
     /** A publication on the topic name {@code a} that never expires. */
     public static Publication publication(String id, int qos, int payloadBytes) {
-        return TestPublications.publication("a", id, qos, "").setEdge("e").setPayload(ByteBuffer.allocate(payloadBytes)).build();
+        return TestPublications.publication("a", id, qos, "")
+                .setEdge("e")
+                .setPayload(ByteBuffer.allocate(payloadBytes))
+                .build();
     }
 
     /** A record as a consumer returns it. */

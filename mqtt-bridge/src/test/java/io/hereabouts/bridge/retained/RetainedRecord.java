@@ -7,9 +7,6 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +17,13 @@ final class RetainedRecord {
     private RetainedRecord() {}
 
     static Publication publication(String topic, String payload, @Nullable Long expirySeconds) {
-        return TestPublications.publication(topic, "id-" + payload, 1, payload).setPublisher("publisher").setEdge("edge").setRetain(true).setEventTime(1_000).setMessageExpiryInterval(expirySeconds).build();
+        return TestPublications.publication(topic, "id-" + payload, 1, payload)
+                .setPublisher("publisher")
+                .setEdge("edge")
+                .setRetain(true)
+                .setEventTime(1_000)
+                .setMessageExpiryInterval(expirySeconds)
+                .build();
     }
 
     static SourcePosition at(long offset) {

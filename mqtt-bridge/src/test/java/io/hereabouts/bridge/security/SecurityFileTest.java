@@ -60,16 +60,16 @@ class SecurityFileTest {
     }
 
     private static final EntityLookup WORLD = new EntityLookup() {
-            @Override
-            public List<Category> categories(EntityId id) {
-                return id.value().startsWith("road/") ? List.of(Category.of("road/major")) : List.of();
-            }
+        @Override
+        public List<Category> categories(EntityId id) {
+            return id.value().startsWith("road/") ? List.of(Category.of("road/major")) : List.of();
+        }
 
-            @Override
-            public boolean contains(NeighborhoodId neighborhood, EntityId id) {
-                return neighborhood.equals(descriptor(ZONE).id()) && id.value().endsWith("in-zone");
-            }
-        };
+        @Override
+        public boolean contains(NeighborhoodId neighborhood, EntityId id) {
+            return neighborhood.equals(descriptor(ZONE).id()) && id.value().endsWith("in-zone");
+        }
+    };
 
     private static boolean publishes(Acl acl, String topic, String entity) {
         return acl.mayPublish(topic, Optional.of(EntityId.of(entity)), WORLD);

@@ -12,7 +12,6 @@ import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -128,7 +127,9 @@ final class SimulatedClient {
 
         Connection(SimulatedEdge edge) {
             this.edge = edge;
-            Publication will = TestPublications.publication("will", id + ++count, 1, "").setPublisher(id).build();
+            Publication will = TestPublications.publication("will", id + ++count, 1, "")
+                    .setPublisher(id)
+                    .build();
             this.request = new Request(
                     id,
                     false,

@@ -78,7 +78,9 @@ final class SimulatedKafka implements InstantSource {
     void publish(int partition, String topic, int qos, String id, String payload) {
         publications
                 .get(partition)
-                .add(TestPublications.publication(topic, id, qos, payload).setEventTime(now).build());
+                .add(TestPublications.publication(topic, id, qos, payload)
+                        .setEventTime(now)
+                        .build());
     }
 
     int[] ends() {

@@ -1,11 +1,11 @@
 package io.hereabouts.perf.e2e;
 
-import picocli.CommandLine.Help.Visibility;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
 /**
@@ -19,7 +19,11 @@ final class StackOptions implements Benchmark.Options {
     @Option(names = "--mqtt", paramLabel = "HOST:PORT", description = "an edge of the running stack")
     private @Nullable String mqtt;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", showDefaultValue = Visibility.NEVER, description = "a setting of the stack")
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            showDefaultValue = Visibility.NEVER,
+            description = "a setting of the stack")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     /** {@code host:port} of the running stack's Kafka; null if a stack is to be started. */

@@ -1,7 +1,7 @@
 package io.hereabouts.resolver.filters;
 
-import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.resolver.world.Footprint;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.UnknownCategory;
@@ -9,7 +9,6 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.SliceIds;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -109,15 +108,14 @@ record SpatialFilter(
 
     private static long digest(List<Slice> slices) {
         MessageDigest sha256 = Sha256.newDigest();
-            for (Slice slice : slices) {
-                sha256.update(ByteBuffer.allocate(2 * Integer.BYTES)
-                        .putInt(slice.partition())
-                        .putInt(slice.ids().remaining())
-                        .flip());
-                sha256.update(slice.ids().duplicate());
-            }
-            return ByteBuffer.wrap(sha256.digest()).getLong() | 1;
-        
+        for (Slice slice : slices) {
+            sha256.update(ByteBuffer.allocate(2 * Integer.BYTES)
+                    .putInt(slice.partition())
+                    .putInt(slice.ids().remaining())
+                    .flip());
+            sha256.update(slice.ids().duplicate());
+        }
+        return ByteBuffer.wrap(sha256.digest()).getLong() | 1;
     }
 
     /** The partitions that hold a slice. */

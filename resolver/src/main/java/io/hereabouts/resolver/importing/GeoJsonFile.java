@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * A GeoJSON FeatureCollection (RFC 7946), plain or gzipped. Coordinates are lon/lat WGS 84; a {@code crs} member of the

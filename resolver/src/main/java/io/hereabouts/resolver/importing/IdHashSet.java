@@ -4,7 +4,6 @@ import io.hereabouts.model.text.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * A set of ids, to find duplicates, in 16 to 32 bytes for each, however long it is. Only 64 bits of its SHA-256 are

@@ -171,7 +171,7 @@ final class WorldFilesTest {
         ImportRules rules = new ImportRules(
                 IdRule.ofProperty("name"), CategoryRule.constant(Category.of("detector")), DuplicateIds.FIRST_WINS);
         CsvLayout.Place place = new CsvLayout.LonLat("länge", "breite");
-CsvLayout layout = new CsvLayout(place, ';', true, StandardCharsets.ISO_8859_1, true);
+        CsvLayout layout = new CsvLayout(place, ';', true, StandardCharsets.ISO_8859_1, true);
         List<Feature> features = read(new CsvFile(file, layout, rules));
         assertThat(entities(features)).extracting(e -> e.id().value()).containsExactly("d1", "d2", "d6");
         assertThat(entities(features).get(0).geometry().toText()).isEqualTo("POINT (13.4 52.5)");
@@ -184,10 +184,12 @@ CsvLayout layout = new CsvLayout(place, ';', true, StandardCharsets.ISO_8859_1, 
                         "line 9 null no id: property 'name' is missing or empty",
                         "line 10 d5 coordinate 13.5 152.6 is outside lon -180..180, lat -90..90");
 
-        assertThatThrownBy(() -> read(new CsvFile(file, new CsvLayout(place, ';', true, StandardCharsets.UTF_8, true), rules)))
+        assertThatThrownBy(() ->
+                        read(new CsvFile(file, new CsvLayout(place, ';', true, StandardCharsets.UTF_8, true), rules)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("bytes that are not UTF-8");
-        assertThatThrownBy(() -> read(new CsvFile(file, new CsvLayout(place, ',', true, StandardCharsets.ISO_8859_1, true), rules)))
+        assertThatThrownBy(() -> read(
+                        new CsvFile(file, new CsvLayout(place, ',', true, StandardCharsets.ISO_8859_1, true), rules)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no column 'länge', there are: name;straße;länge;breite");
     }
@@ -256,8 +258,10 @@ CsvLayout layout = new CsvLayout(place, ';', true, StandardCharsets.ISO_8859_1, 
     private List<Feature> csv(String text) throws IOException {
         ImportRules rules = new ImportRules(
                 IdRule.ofProperty("id"), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS);
-        return read(
-                new CsvFile(Files.writeString(directory.resolve("k.csv"), text), CsvLayout.of(new CsvLayout.LonLat("lon", "lat")), rules));
+        return read(new CsvFile(
+                Files.writeString(directory.resolve("k.csv"), text),
+                CsvLayout.of(new CsvLayout.LonLat("lon", "lat")),
+                rules));
     }
 
     @Test

@@ -17,24 +17,26 @@ public enum DropReason {
 
     PACKET_TOO_LARGE("the packet exceeds the client's Maximum Packet Size"),
     PREVENTED("another extension of the broker prevented the delivery"),
-    OUTSIDE_GEOFENCE("the client has left the message's geofence while the message waited, or no member of a group is inside"),
+    OUTSIDE_GEOFENCE(
+            "the client has left the message's geofence while the message waited, or no member of a group is inside"),
     TOO_COSTLY("the client's geofences and content filters have used up its share of the edge's time"),
     GROUP_GONE("the shared subscription has no member left"),
-    NOT_REROUTED("Kafka did not acknowledge a publication that was rerouted to another member of a shared subscription"),
+    NOT_REROUTED(
+            "Kafka did not acknowledge a publication that was rerouted to another member of a shared subscription"),
     EDGE_GONE("the Kafka topic of the edge does not exist"),
     DELIVERY_TOO_LARGE("the delivery exceeds the record size of the edge's Kafka topic");
 
     private final String tag = name().toLowerCase(Locale.ROOT);
-private final String meaning;
+    private final String meaning;
 
-DropReason(String meaning) {
-this.meaning = meaning;
-}
+    DropReason(String meaning) {
+        this.meaning = meaning;
+    }
 
-/** The reason in words. */
-public String meaning() {
-return meaning;
-}
+    /** The reason in words. */
+    public String meaning() {
+        return meaning;
+    }
 
     /** The value of the tag, such as {@code client_queue_full}. */
     public String tag() {

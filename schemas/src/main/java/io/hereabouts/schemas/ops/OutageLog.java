@@ -18,7 +18,8 @@ public final class OutageLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutageLog.class);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-outages"));
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-outages"));
 
     /** Begins to watch a process that has started. To be closed before what it watches. */
     public OutageLog(List<Dependency> dependencies, ProcessHealth health) {

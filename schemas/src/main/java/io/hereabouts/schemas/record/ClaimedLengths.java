@@ -10,15 +10,15 @@ final class ClaimedLengths {
 
     private final AvroCursor in;
 
-private ClaimedLengths(AvroCursor in) {
-this.in = in;
+    private ClaimedLengths(AvroCursor in) {
+        this.in = in;
     }
 
     /** @throws UndecodableException if the bytes from {@code from} on are not, to the last, a datum of the schema */
     static void check(Schema schema, byte[] bytes, int from) throws UndecodableException {
         AvroCursor in = new AvroCursor(bytes, from);
-new ClaimedLengths(in).over(schema);
-in.requireEnd(schema.getName());
+        new ClaimedLengths(in).over(schema);
+        in.requireEnd(schema.getName());
     }
 
     private void over(Schema schema) throws UndecodableException {

@@ -2,7 +2,6 @@ package io.hereabouts.schemas.record;
 
 import io.hereabouts.schemas.avro.FilterInterest;
 import io.hereabouts.schemas.avro.Slice;
-import java.nio.ByteBuffer;
 
 /**
  * Decodes the values of {@code filters} as {@link Framing#decode} does, with the same results but in a small part of
@@ -31,7 +30,7 @@ public final class FilterBytes {
                 fields.nextInt(),
                 fields.nextBytes());
         fields.requireEnd("Slice");
-return slice;
+        return slice;
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.hivemq.host;
 
-import org.apache.kafka.common.utils.Utils;
 import com.hivemq.embedded.EmbeddedExtension;
 import com.hivemq.embedded.EmbeddedHiveMQ;
 import com.hivemq.embedded.EmbeddedHiveMQBuilder;
@@ -20,12 +19,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -184,7 +181,7 @@ public final class EmbeddedBroker implements AutoCloseable {
 
     private static void delete(Path directory) {
         try {
-Utils.delete(directory.toFile());
+            Utils.delete(directory.toFile());
         } catch (IOException e) {
             LOG.warn("Failed to delete directory {}: {}", directory, e.toString());
         }

@@ -1,10 +1,9 @@
 package io.hereabouts.resolver.importing.osm;
 
-import io.hereabouts.resolver.importing.LocalFile;
 import io.hereabouts.resolver.importing.FeatureReader;
 import io.hereabouts.resolver.importing.ImportRules;
+import io.hereabouts.resolver.importing.LocalFile;
 import io.hereabouts.resolver.importing.ReadProgress;
-import io.hereabouts.resolver.importing.WorldFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,10 @@
 package io.hereabouts.resolver.importing.osm;
 
-import io.hereabouts.resolver.importing.LocalFile;
 import io.hereabouts.resolver.importing.CountedFile;
 import io.hereabouts.resolver.importing.FeatureReader;
 import io.hereabouts.resolver.importing.ImportRules;
+import io.hereabouts.resolver.importing.LocalFile;
 import io.hereabouts.resolver.importing.ReadProgress;
-import io.hereabouts.resolver.importing.WorldFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
