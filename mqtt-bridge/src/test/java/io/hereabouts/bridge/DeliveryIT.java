@@ -20,8 +20,6 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,23 +143,11 @@ class DeliveryIT {
     }
 
     private static Publication foreign(int qos, String topic, @Nullable String responseTopic, String property) {
-        return new Publication(
-                topic,
-                null,
-                null,
-                "id",
-                "foreign",
-                "",
-                qos,
-                false,
-                0L,
-                null,
-                null,
-                null,
-                responseTopic,
-                null,
-                List.of(new UserProperty("k", property)),
-                ByteBuffer.wrap((topic + " " + responseTopic + " " + property).getBytes(StandardCharsets.UTF_8)));
+        return TestPublications.publication(topic, "id", qos, topic + " " + responseTopic + " " + property)
+                .setPublisher("foreign")
+                .setResponseTopic(responseTopic)
+                .setUserProperties(List.of(new UserProperty("k", property)))
+                .build();
     }
 
     @Test

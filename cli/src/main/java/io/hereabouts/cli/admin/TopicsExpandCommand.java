@@ -26,7 +26,6 @@ import picocli.CommandLine.Spec;
 /** {@code topics expand}: more partitions for a system that runs. */
 @Command(
         name = "expand",
-        mixinStandardHelpOptions = true,
         description = {
             "Moves a running system to more partitions.",
             "Edges, routers and resolvers keep running: nothing is lost and the order of each entity stays. After"
@@ -37,7 +36,10 @@ final class TopicsExpandCommand implements Callable<Integer> {
     @Mixin
     private SettingsOptions options;
 
-    @Option(names = "--partitions", paramLabel = "N", description = "that publications and filters are to have")
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "new number of partitions of publications and filters")
     private int partitions;
 
     @Option(names = "--dry-run", description = "say what would be done, and do nothing")

@@ -43,7 +43,6 @@ import picocli.CommandLine.Spec;
 /** {@code replay}: historical readings to Kafka or through an edge, paced by event time. */
 @Command(
         name = "replay",
-        mixinStandardHelpOptions = true,
         description = {
             "Publishes the rows of CSV or NDJSON files, or the track points of GPX files, in the order of their event"
                     + " time, through Kafka itself or, with --mqtt, through an edge.",
@@ -51,7 +50,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Exit code 0: done; 1: failure: the other side failed or refused publications, a file broke off,"
+            "Exit code 0: done; 1: Kafka or the edge failed or refused publications, a file was truncated,"
                     + " or no line was good; 2: wrong use, mapping or file.",
             "TIME is 2024-03-31T05:00+02:00, or without offset in the time zone of the mapping, or a date."
         })

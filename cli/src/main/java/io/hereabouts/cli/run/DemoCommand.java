@@ -13,19 +13,16 @@ import io.hereabouts.schemas.settings.DurationConverter;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,9 +32,8 @@ import picocli.CommandLine.Spec;
 /** {@code demo}: everything at once, with a generated city. */
 @Command(
         name = "demo",
-        mixinStandardHelpOptions = true,
         description = {
-            "Shows the whole path with a generated city.",
+            "Runs the whole stack with a generated city, and publishes and subscribes in it.",
             "Starts the embedded stack, subscribes three neighborhoods and a plain topic filter, publishes readings of the"
                     + " city's detectors, lets buses enter and leave a depot, and prints what arrives."
                     + " Exit code 0 if all that was expected came."
@@ -94,7 +90,7 @@ public final class DemoCommand implements Callable<Integer> {
             throw new FailedException(String.valueOf(e.getMessage()));
         } finally {
             try {
-                delete(directory);
+                Utils.delete(directory.toFile());
             } finally {
                 shutdown.complete();
             }
@@ -146,14 +142,5 @@ public final class DemoCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(line);
         out.flush();
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-            for (Path file : deepestFirst) {
-                Files.deleteIfExists(file);
-            }
-        }
     }
 }

@@ -31,7 +31,6 @@ import picocli.CommandLine.Spec;
 /** {@code world delete}. */
 @Command(
         name = "delete",
-        mixinStandardHelpOptions = true,
         description = {
             "Deletes entities by id, those of a category, or all. If an id is unknown, nothing is deleted.",
             "--category and --all show what would be deleted and ask first."
@@ -41,7 +40,7 @@ final class WorldDeleteCommand implements Callable<Integer> {
     @Mixin
     private SettingsOptions options;
 
-    @Parameters(arity = "0..*", paramLabel = "ID", description = "of an entity; @FILE stands for the ids in a file")
+    @Parameters(arity = "0..*", paramLabel = "ID", description = "entity id; @FILE stands for the ids in a file")
     private List<String> given = List.of();
 
     @Option(names = "--category", paramLabel = "PATH", description = "delete the entities of this category and below")

@@ -4,11 +4,8 @@ import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.topic.TopicFilter;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -113,12 +110,7 @@ public final class Acl {
                                 user.stream()),
                         Canonical.text("publishing", publishing.stream().map(Publish::canonical)),
                         Canonical.text("subscribing", subscribing.stream().map(Subscribe::canonical))));
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return Sha256.hex(text);
     }
 
     /** Whether the client may be a field edge. */

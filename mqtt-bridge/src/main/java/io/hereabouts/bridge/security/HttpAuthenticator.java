@@ -3,13 +3,11 @@ package io.hereabouts.bridge.security;
 import io.hereabouts.bridge.runtime.LruCache;
 import io.hereabouts.bridge.security.AuthenticationResult.Admitted;
 import io.hereabouts.bridge.security.AuthenticationResult.Denied;
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.ops.HttpStatusException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -181,12 +179,6 @@ public final class HttpAuthenticator {
     }
 
     private String digest(String authorization) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256")
-                            .digest((salt + authorization).getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Sha256.hex(salt + authorization);
     }
 }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * A GeoJSON FeatureCollection (RFC 7946), plain or gzipped. Coordinates are lon/lat WGS 84; a {@code crs} member of the
@@ -18,7 +17,7 @@ import java.util.List;
  * @param file where it is
  * @param rules how its features become entities
  */
-public record GeoJsonFile(Path file, ImportRules rules) implements WorldFile {
+public record GeoJsonFile(Path file, ImportRules rules) implements LocalFile {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -57,16 +56,6 @@ public record GeoJsonFile(Path file, ImportRules rules) implements WorldFile {
             parser.skipChildren();
         }
         return false;
-    }
-
-    @Override
-    public String name() {
-        return String.valueOf(file.getFileName());
-    }
-
-    @Override
-    public List<String> idPrefixes() {
-        return rules.ids().prefixes();
     }
 
     @Override
