@@ -60,6 +60,8 @@ public final class StreamsSettings {
         producer(s, ProducerConfig.LINGER_MS_CONFIG, (int) config.linger().toMillis());
         producer(s, ProducerConfig.BATCH_SIZE_CONFIG, 131_072);
         producer(s, ProducerConfig.ACKS_CONFIG, "all");
+        // Without it, a retry after a change of leader can reorder deliveries, and edges drop the overtaken ones.
+        producer(s, ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
         producer(s, ProducerConfig.MAX_REQUEST_SIZE_CONFIG, KafkaConnection.MAX_FILTER_RECORD_BYTES + 65_536);
 
         Properties properties = new Properties();

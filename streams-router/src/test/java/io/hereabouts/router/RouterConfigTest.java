@@ -67,6 +67,17 @@ class RouterConfigTest {
     }
 
     @Test
+    void shouldLetNoSettingWeakenTheProducer() {
+        KafkaConnection kafka =
+                new KafkaConnection("kafka:9092", Map.of("acks", "1", "producer.enable.idempotence", "false"));
+        StreamsConfig streams = new StreamsConfig(StreamsSettings.of(RouterConfig.defaults(kafka, TOPICS)));
+
+        assertThat(streams.getProducerConfigs("client"))
+                .containsEntry("acks", "all")
+                .containsEntry("enable.idempotence", true);
+    }
+
+    @Test
     void shouldTellKafkaStreamsWhatCorrectnessNeeds() {
         Properties once = StreamsSettings.of(RouterConfig.defaults(KAFKA, TOPICS));
         assertThat(once)
