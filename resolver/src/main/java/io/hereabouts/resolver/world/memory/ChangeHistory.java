@@ -10,6 +10,12 @@ import java.util.concurrent.TimeUnit;
 /** The newest changes of a world in memory: a bounded number of versions and touched entities. Thread-safe. */
 final class ChangeHistory {
 
+    /**
+     * So many versions are kept although they have been read, for another reader. A small change takes about a kilobyte,
+     * and each {@link #await} looks at all.
+     */
+    static final int READ_VERSIONS = 1_000;
+
     private final int maxTouched;
     private final Deque<WorldChange> changes = new ArrayDeque<>();
     private long touched;
@@ -36,11 +42,15 @@ final class ChangeHistory {
         changes.addLast(change);
         touched += 1 + change.size();
         while (touched > maxTouched) {
-            WorldChange oldest = changes.removeFirst();
-            touched -= 1 + oldest.size();
-            known = oldest.version();
+            removeOldest();
         }
         notifyAll();
+    }
+
+    private void removeOldest() {
+        WorldChange oldest = changes.removeFirst();
+        touched -= 1 + oldest.size();
+        known = oldest.version();
     }
 
     /** As {@link io.hereabouts.resolver.world.WorldModel#awaitChanges}. */
@@ -55,6 +65,9 @@ final class ChangeHistory {
         }
         if (since < known || since > newest) {
             return List.of(WorldChange.everything(newest));
+        }
+        while (changes.size() > READ_VERSIONS && changes.getFirst().version() <= since) {
+            removeOldest();
         }
         return changes.stream().filter(change -> change.version() > since).toList();
     }
