@@ -111,7 +111,9 @@ class CommandsIT {
     @Test
     @Order(10)
     void shouldCheckTopics() {
-        assertThat(kafka("topics", "check").code()).isZero();
+        CommandResult check = kafka("topics", "check");
+        assertThat(check.code()).isZero();
+        assertThat(check.err()).startsWith("warning: Kafka has one broker");
         CommandResult other = kafka("topics", "check", "--set", "topics.partitions=5");
         assertThat(other.code()).isEqualTo(1);
         assertThat(other.out()).contains("hereabouts.publications: has 12 partitions, expected 5");

@@ -76,6 +76,8 @@ class DoctorIT {
                         "OK",
                         "topics",
                         "OK",
+                        "durability",
+                        "WARNING",
                         "leases",
                         "OK",
                         "world",
@@ -98,7 +100,12 @@ class DoctorIT {
         CommandResult text = run("doctor", "-p", String.valueOf(mqttPort));
 
         assertThat(text.code()).as(text.out()).isZero();
-        assertThat(text.out().lines()).hasSize(8).allMatch(line -> line.startsWith("ok"));
+        assertThat(text.out().lines())
+                .hasSize(9)
+                .filteredOn(line -> !line.startsWith("ok"))
+                .singleElement()
+                .asString()
+                .matches("WARNING +durability +Kafka has one broker.*");
         assertThat(text.out())
                 .containsPattern("round trip +SUBACK after [0-9.]+ ms, publication back after [0-9.]+ ms");
         await().untilAsserted(() -> assertThat(metrics(edge))

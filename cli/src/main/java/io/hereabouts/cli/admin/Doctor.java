@@ -9,6 +9,7 @@ import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.expansion.LeaseHolder;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.world.postgis.PostgisStatus;
+import io.hereabouts.schemas.kafka.Durability;
 import io.hereabouts.schemas.kafka.EdgeRegistry;
 import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.KafkaPing;
@@ -51,11 +52,10 @@ final class Doctor {
     List<Check> examine() throws InterruptedException {
         boolean kafka = check("kafka", this::kafka);
         boolean topics = check("topics", kafka, "Kafka", this::topics);
+        String first = kafka ? "topics" : "Kafka";
+        warn("durability", topics, first, this::durability);
         // a silent edge harms no client of the others
-        checks.add(
-                topics
-                        ? Check.of("leases", this::leases).atMostWarning()
-                        : Check.skipped("leases", "fix the " + (kafka ? "topics" : "Kafka") + " first"));
+        warn("leases", topics, first, this::leases);
         if (wiring.settings().world().kind() == StackSettings.Kind.POSTGIS) {
             check("postgis", this::postgis);
         } else if (kafka) {
@@ -86,6 +86,11 @@ final class Doctor {
         return false;
     }
 
+    private void warn(String name, boolean possible, String first, Check.Probe probe) throws InterruptedException {
+        checks.add(
+                possible ? Check.of(name, probe).atMostWarning() : Check.skipped(name, "fix the " + first + " first"));
+    }
+
     private String kafka() throws FailedException {
         try (KafkaPing ping = new KafkaPing(wiring.kafka(), "hereabouts-doctor")) {
             List<String> problems = ping.problems();
@@ -105,6 +110,14 @@ final class Doctor {
             }
             return fixed.size() + " exist and are correct";
         }
+    }
+
+    private String durability() throws FailedException, InterruptedException {
+        List<String> warnings = Durability.warnings(wiring.kafka(), wiring.topics());
+        if (!warnings.isEmpty()) {
+            throw new FailedException(String.join(". ", warnings));
+        }
+        return "acknowledged data survives the loss of a broker";
     }
 
     private String leases() throws FailedException {

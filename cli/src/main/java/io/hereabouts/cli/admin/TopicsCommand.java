@@ -2,6 +2,7 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.schemas.kafka.Durability;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
@@ -65,7 +66,10 @@ public final class TopicsCommand {
     @Command(
             name = "check",
             mixinStandardHelpOptions = true,
-            description = "Compares the Kafka topics with what they should be; exit code 1 if one differs.")
+            description = {
+                "Compares the Kafka topics with what they should be; exit code 1 if one differs.",
+                "Warns on standard error of settings that can lose acknowledged data."
+            })
     static final class Check implements Callable<Integer> {
 
         @Mixin
@@ -74,12 +78,17 @@ public final class TopicsCommand {
         @Mixin
         private Findings findings;
 
+        @Spec
+        private CommandSpec spec;
+
         @Override
         public Integer call() throws Exception {
             StackSettings settings = options.load();
             TopicCatalogue topics = Settings.topics(settings);
             Connections.kafka(settings);
             try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics)) {
+                Durability.warnings(Settings.kafka(settings), topics)
+                        .forEach(line -> spec.commandLine().getErr().println("warning: " + line));
                 return report(admin.check(admin.currentCatalogue().fixed()), findings);
             }
         }

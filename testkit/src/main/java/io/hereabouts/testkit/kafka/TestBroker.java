@@ -11,7 +11,7 @@ import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.MetadataVersion;
 
-/** A Kafka broker in this JVM on a free port of localhost, its data deleted on {@link #close}. */
+/** A Kafka broker, or several, in this JVM on free ports of localhost, the data deleted on {@link #close}. */
 final class TestBroker implements AutoCloseable {
 
     private static final File SHARED_MEMORY = new File("/dev/shm");
@@ -43,13 +43,13 @@ final class TestBroker implements AutoCloseable {
 
     /** Starts a broker that is closed when the JVM exits. */
     static TestBroker startUntilExit() {
-        TestBroker broker = start(Map.of());
+        TestBroker broker = start(1, Map.of());
         Runtime.getRuntime().addShutdownHook(new Thread(broker::close));
         return broker;
     }
 
-    /** Starts a broker with these settings on top of the usual ones, and waits until it is ready. */
-    static TestBroker start(Map<String, String> settings) {
+    /** Starts so many brokers with these settings on top of the usual ones, and waits until they are ready. */
+    static TestBroker start(int brokers, Map<String, String> settings) {
         MetadataVersion version = MetadataVersion.latestProduction();
         Map<String, Short> features = new TreeMap<>();
         for (Feature feature : Feature.PRODUCTION_FEATURES) {
@@ -58,7 +58,7 @@ final class TestBroker implements AutoCloseable {
         try {
             TestKitNodes nodes = new TestKitNodes.Builder()
                     .setCombined(true)
-                    .setNumBrokerNodes(1)
+                    .setNumBrokerNodes(brokers)
                     .setNumControllerNodes(1)
                     // Kafka's own temporary directory is deleted by a shutdown hook, under the running broker
                     .setBaseDirectory(Files.createTempDirectory(temporaryRoot(), "hereabouts-kafka"))

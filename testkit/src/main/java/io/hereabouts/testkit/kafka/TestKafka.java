@@ -51,7 +51,12 @@ public final class TestKafka implements AutoCloseable {
 
     /** Starts a dedicated broker with these settings on top of the usual ones. */
     public static TestKafka start(Map<String, String> settings) {
-        TestBroker broker = TestBroker.start(settings);
+        return start(1, settings);
+    }
+
+    /** The same with a cluster of so many brokers. */
+    public static TestKafka start(int brokers, Map<String, String> settings) {
+        TestBroker broker = TestBroker.start(brokers, settings);
         return new TestKafka(broker.bootstrapServers(), kafka -> broker.close());
     }
 
