@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -51,21 +50,26 @@ public final class EmbeddedKafka implements AutoCloseable {
         return launch(data, port, settings -> {});
     }
 
-    /** The same with other settings. */
-    static EmbeddedKafka launch(Path data, int port, Consumer<Properties> differently)
+    /**
+     * The same with other settings, as for a node of a cluster or a secured listener.
+     *
+     * @param differently changes the broker's settings. Its listeners are BROKER and CONTROLLER. {@code cluster.id} is
+     *     what a new directory is formatted with, and client settings among them are used to reach the broker.
+     */
+    public static EmbeddedKafka launch(Path data, int port, Consumer<Properties> differently)
             throws IOException, InterruptedException {
         int brokerPort = port == 0 ? freePort() : requireFree(port);
         int controllerPort = freePort();
         Files.createDirectories(data);
         Path log = data.toAbsolutePath();
-        format(log);
         Properties settings = settings(log, brokerPort, controllerPort);
         differently.accept(settings);
+        format(log, settings);
         KafkaRaftServer server = new KafkaRaftServer(KafkaConfig.fromProps(settings), Time.SYSTEM);
         EmbeddedKafka kafka = new EmbeddedKafka(server, brokerPort);
         try {
             server.startup();
-            kafka.awaitReady();
+            kafka.awaitReady(settings);
             return kafka;
         } catch (IOException | InterruptedException | RuntimeException e) {
             kafka.close();
@@ -89,22 +93,26 @@ public final class EmbeddedKafka implements AutoCloseable {
         server.awaitShutdown();
     }
 
-    private void awaitReady() throws IOException, InterruptedException {
-        try (Admin admin = Admin.create(Map.of(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers()))) {
+    private void awaitReady(Properties settings) throws IOException, InterruptedException {
+        Properties client = new Properties();
+        client.putAll(settings);
+        client.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers());
+        try (Admin admin = Admin.create(client)) {
             admin.describeCluster().nodes().get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("Kafka does not answer on " + bootstrapServers(), e);
         }
     }
 
-    private static void format(Path log) throws IOException {
+    private static void format(Path log, Properties settings) throws IOException {
         if (Files.exists(log.resolve("meta.properties"))) {
             return;
         }
         try (PrintStream quiet = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8)) {
             new Formatter()
-                    .setClusterId(Uuid.randomUuid().toString())
-                    .setNodeId(1)
+                    .setClusterId(
+                            settings.getProperty("cluster.id", Uuid.randomUuid().toString()))
+                    .setNodeId(Integer.parseInt(settings.getProperty("node.id")))
                     .setControllerListenerName("CONTROLLER")
                     .setMetadataLogDirectory(log.toString())
                     .addDirectory(log.toString())
@@ -142,7 +150,7 @@ public final class EmbeddedKafka implements AutoCloseable {
         return s;
     }
 
-    static int freePort() throws IOException {
+    private static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }

@@ -30,7 +30,7 @@ public final class KafkaMain {
     }
 
     /** Puts a value at the end of a list. */
-    static void append(Properties settings, String key, String value) {
+    private static void append(Properties settings, String key, String value) {
         settings.put(key, settings.getProperty(key) + "," + value);
     }
 }

@@ -10,11 +10,11 @@ import ch.qos.logback.core.AppenderBase;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.KafkaSecurity;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,15 +71,16 @@ class SecuredKafkaIT {
 
     @Test
     void shouldDeliverThroughAKafkaThatAsksForAPasswordAndNeverLogIt() throws Exception {
-        try (SecuredKafka kafka = SecuredKafka.launch(directory.resolve("kafka"))) {
-            Path secrets = Files.writeString(directory.resolve("kafka.properties"), kafka.clientSettings());
+        KafkaSecurity security = KafkaSecurity.make(directory);
+        try (EmbeddedKafka kafka = EmbeddedKafka.launch(
+                directory.resolve("kafka"), 0, broker -> broker.putAll(security.brokerSettings()))) {
             StackSettings settings = Settings.load(
                     Optional.empty(),
                     Map.of(
                             "data", directory.toString(),
                             "mqtt.port", "0",
                             "kafka.bootstrap-servers", kafka.bootstrapServers(),
-                            "kafka.settings-file", secrets.toString()),
+                            "kafka.settings-file", security.clientFile().toString()),
                     Map.of());
             List<String> received = new CopyOnWriteArrayList<>();
             try (EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities());
@@ -100,9 +101,9 @@ class SecuredKafkaIT {
                 await().until(() -> received.contains("through"));
             }
         }
-        assertThat(logged).anyMatch(line -> line.contains("SASL_PLAINTEXT"));
+        assertThat(logged).anyMatch(line -> line.contains("SASL_SSL"));
         assertThat(logged)
-                .filteredOn(line -> line.contains(SecuredKafka.PASSWORD))
+                .filteredOn(line -> line.contains(KafkaSecurity.PASSWORD))
                 .isEmpty();
     }
 }

@@ -29,6 +29,10 @@ class OptionsTest {
                 "e2e subscribe --subscriptions 0 --entities 1001|--subscriptions is 0&--entities is 1001",
                 "e2e publish --kafka 127.0.0.1:9092|--kafka and --mqtt belong together",
                 "e2e publish --mqtt 127.0.0.1:1883|--kafka and --mqtt belong together",
+                "chaos --brokers 2|--brokers is 2, expected 1 or 3",
+                "chaos --faults edge,broker|the fault broker needs --brokers 3",
+                "chaos --soak --faults edge|--soak has no faults",
+                "chaos --soak --minutes 1|--minutes is 1, expected at least 2",
                 "world change --entities 10 --neighborhoods 6|--neighborhoods is 6, expected 2 to 5",
             })
     void shouldReportAllWrongOptionsTogether(String command, String problems) {

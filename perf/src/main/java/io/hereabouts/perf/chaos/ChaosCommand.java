@@ -4,13 +4,19 @@ import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
-/** {@code perf chaos}: the options of a {@link ChaosTest}. */
+/** {@code perf chaos}: the options of a {@link ChaosTest} or a {@link Soak}. */
 @Command(
         name = "chaos",
         description = {
@@ -18,6 +24,10 @@ import picocli.CommandLine.Option;
             "Starts Kafka, PostGIS, a resolver, two routers and two edges as processes."
         })
 public final class ChaosCommand extends Benchmark {
+    private static final int CLUSTER_SIZE = 3;
+    private static final int SOAK_MINUTES = 60;
+    private static final int MIN_SOAK_MINUTES = 2;
+
     @Option(names = "--minutes", description = "duration of the fault schedule")
     @Range(max = 10_000)
     private int minutes = 30;
@@ -30,12 +40,14 @@ public final class ChaosCommand extends Benchmark {
             names = "--faults",
             paramLabel = "FAULT",
             split = ",",
+            showDefaultValue = Visibility.NEVER,
             description = {
                 "edge, router, resolver, kafka (each killed), stall (any of them frozen), outage (no Kafka for 60 s),",
                 "postgis (stopped), cut (clients' connections), move (clients, to the other edge),",
-                "disk (an edge is killed and loses its data)"
+                "disk (an edge is killed and loses its data), broker (each of three is killed in turn).",
+                "Default: all but broker; with --brokers 3, broker."
             })
-    private EnumSet<Fault> faults = EnumSet.allOf(Fault.class);
+    private @Nullable EnumSet<Fault> faults;
 
     @Option(
             names = "--moves",
@@ -44,22 +56,77 @@ public final class ChaosCommand extends Benchmark {
     @Range(min = 0, max = 1_000_000)
     private int moves;
 
+    @Option(
+            names = "--brokers",
+            description = "Kafka brokers: 1, or 3 with replication 3, min.insync.replicas 2, SASL and TLS")
+    @Range(max = CLUSTER_SIZE)
+    private int brokers = 1;
+
+    @Option(
+            names = "--soak",
+            description = "instead of faults: churn of clients, subscriptions, geofences and the world, by default for "
+                    + SOAK_MINUTES + " minutes; exit code 1 unless heap, threads, file handles and disk level off")
+    private boolean soak;
+
+    @Spec
+    private CommandSpec command;
+
     @Override
     protected Map<String, String> parameters() {
         if (moves % Schedule.MOVES_PER_KILL != 0) {
             throw new IllegalArgumentException(
                     "--moves is " + moves + ", expected a multiple of " + Schedule.MOVES_PER_KILL);
         }
-        return moves > 0
-                ? Map.of("minutes", "as needed", "faults", commaSeparated(List.of(Fault.MOVE, Fault.DISK, Fault.EDGE)))
-                : Map.of("faults", commaSeparated(List.copyOf(faults)));
+        if (brokers != 1 && brokers != CLUSTER_SIZE) {
+            throw new IllegalArgumentException("--brokers is " + brokers + ", expected 1 or " + CLUSTER_SIZE);
+        }
+        if (brokers == 1 && faults().contains(Fault.BROKER)) {
+            throw new IllegalArgumentException("the fault broker needs --brokers " + CLUSTER_SIZE);
+        }
+        if (soak && (moves > 0 || faults != null)) {
+            throw new IllegalArgumentException("--soak has no faults, expected neither --faults nor --moves");
+        }
+        if (soak && minutes() < MIN_SOAK_MINUTES) {
+            throw new IllegalArgumentException(
+                    "--minutes is " + minutes + ", expected at least " + MIN_SOAK_MINUTES + " with --soak");
+        }
+        Map<String, String> parameters = new TreeMap<>();
+        parameters.put("minutes", moves > 0 ? "as needed" : String.valueOf(minutes()));
+        parameters.put("faults", soak ? "none (soak)" : commaSeparated(faults()));
+        return parameters;
+    }
+
+    private int minutes() {
+        return soak && !command.commandLine().getParseResult().hasMatchedOption("--minutes") ? SOAK_MINUTES : minutes;
+    }
+
+    private List<Fault> faults() {
+        if (moves > 0) {
+            return List.of(Fault.MOVE, Fault.DISK, Fault.EDGE);
+        }
+        if (faults != null) {
+            return List.copyOf(faults);
+        }
+        EnumSet<Fault> ofCluster = EnumSet.of(Fault.BROKER);
+        return List.copyOf(brokers > 1 ? ofCluster : EnumSet.complementOf(ofCluster));
     }
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        if (soak) {
+            Soak.run(Duration.ofMinutes(minutes()), seed, rate, brokers, progress, result);
+            return;
+        }
         List<Step> schedule = moves > 0
                 ? Schedule.ofMoves(seed, moves, ChaosStack.EDGES, ChaosLoad.CLIENTS_PER_EDGE)
-                : Schedule.of(seed, List.copyOf(faults), ChaosStack.EDGES, ChaosStack.ROUTERS, 60 * minutes);
-        ChaosTest.run(schedule, seed, rate, moves == 0 && faults.contains(Fault.POSTGIS), progress, result);
+                : Schedule.of(seed, faults(), ChaosStack.EDGES, ChaosStack.ROUTERS, 60 * minutes);
+        ChaosStack.Layout layout = new ChaosStack.Layout(brokers, faults().contains(Fault.POSTGIS), Map.of());
+        ChaosTest.run(schedule, seed, rate, layout, progress, result);
+    }
+
+    /** Only a soak run has targets, and they are its purpose. */
+    @Override
+    protected boolean accepts(Result result) {
+        return result.meetsTargets();
     }
 }

@@ -19,11 +19,13 @@ import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
@@ -47,6 +49,11 @@ final class ChaosLoad implements AutoCloseable {
     private static final double SPACING_DEGREES = 0.009;
 
     private static final double FENCE_METRES = 2_500;
+
+    /** Nothing having come for so long means that nothing of QoS 0 will. */
+    private static final Duration QUIET = Duration.ofSeconds(3);
+
+    private static final long POLL_MILLIS = 100;
 
     private final Oracle oracle;
     private final List<String> entities;
@@ -194,9 +201,19 @@ final class ChaosLoad implements AutoCloseable {
         publishers.forEach(p -> p.settleQos0(now));
     }
 
-    /** Whether every publisher knows all that it will ever know. */
-    boolean isAnswered() {
-        return publishers.stream().allMatch(Publisher::isDone);
+    /** Waits for what is in flight, while nothing is published; whether all of QoS 1 and 2 arrived in time. */
+    boolean settles(Duration timeout) throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
+        while (System.nanoTime() - end < 0) {
+            settleQos0();
+            if (publishers.stream().allMatch(Publisher::isDone)
+                    && window.isComplete()
+                    && System.nanoTime() - lastArrival > QUIET.toNanos()) {
+                return true;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        return false;
     }
 
     private void received(int client, Mqtt5Publish message) {
@@ -234,11 +251,6 @@ final class ChaosLoad implements AutoCloseable {
                 .filter(p -> p.getName().toString().equals(property))
                 .map(p -> p.getValue().toString())
                 .toList();
-    }
-
-    /** When anything arrived last, as {@link System#nanoTime}. */
-    long lastArrival() {
-        return lastArrival;
     }
 
     /** Publications so far. */

@@ -14,7 +14,6 @@ import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.postgis.PostgisMissingException;
 import io.hereabouts.testkit.postgis.PrivateCluster;
@@ -25,6 +24,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -57,48 +59,52 @@ final class ChaosStack implements AutoCloseable {
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final Map<Part, ChildProcess> processes = new ConcurrentHashMap<>();
     private final List<MqttAddress> addresses = new ArrayList<>();
+    private final Map<String, String> settings =
+            new HashMap<>(Map.of("router.session-timeout", SESSION_TIMEOUT, "mqtt.host", LOOPBACK, "http.port", "0"));
     private final Path directory;
+    private final KafkaCluster kafka;
     private @Nullable PrivateCluster postgis;
 
-    private ChaosStack(TempDirectory directory) {
-        this.directory = keep(directory).path();
-    }
+    /**
+     * What a stack consists of.
+     *
+     * @param brokers see {@link KafkaCluster}
+     * @param withPostgis whether the world is in PostGIS instead of memory
+     * @param brokerSettings on top of the usual ones
+     */
+    record Layout(int brokers, boolean withPostgis, Map<String, String> brokerSettings) {}
 
-    /** Starts all of it, with the city as its world. */
-    static ChaosStack start(SeededCity city, boolean withPostgis, Progress progress)
+    private ChaosStack(SeededCity city, Layout layout, Progress progress)
             throws MeasurementException, InterruptedException {
-        ChaosStack stack = new ChaosStack(TempDirectory.create());
+        this.directory = keep(TempDirectory.create()).path();
         try {
-            stack.startAll(city, withPostgis, progress);
-            return stack;
-        } catch (IOException | InvalidSettingsException | ExecutionException | WorldUnavailableException e) {
-            stack.close();
+            progress.line("starting Kafka");
+            this.kafka = keep(new KafkaCluster(directory, layout.brokers(), layout.brokerSettings()));
+            kafka.startAll();
+            settings.putAll(kafka.stackSettings());
+            startAll(city, layout.withPostgis(), progress);
+        } catch (IOException | GeneralSecurityException | ExecutionException | WorldUnavailableException e) {
+            close();
             throw new MeasurementException("the stack cannot be started", e);
         } catch (PostgisMissingException e) {
-            stack.close();
+            close();
             throw new MeasurementException("no PostGIS can be started here, install it (Debian: postgresql,"
                     + " postgresql-postgis) or leave postgis out of --faults: " + e.getMessage());
         } catch (MeasurementException | RuntimeException | InterruptedException e) {
-            stack.close();
+            close();
             throw e;
         }
     }
 
+    /** Starts all of it, with the city as its world. */
+    static ChaosStack start(SeededCity city, Layout layout, Progress progress)
+            throws MeasurementException, InterruptedException {
+        return new ChaosStack(city, layout, progress);
+    }
+
     private void startAll(SeededCity city, boolean withPostgis, Progress progress)
-            throws MeasurementException, InterruptedException, IOException, InvalidSettingsException,
-                    ExecutionException, WorldUnavailableException, PostgisMissingException {
-        int kafkaPort = Ports.free();
-        progress.line("starting Kafka");
-        add(new Part(Step.Kind.KAFKA, 0), Processes.kafka(directory.resolve("kafka"), kafkaPort));
-        Map<String, String> settings = new HashMap<>(Map.of(
-                "kafka.bootstrap-servers",
-                LOOPBACK + ":" + kafkaPort,
-                "router.session-timeout",
-                SESSION_TIMEOUT,
-                "mqtt.host",
-                LOOPBACK,
-                "http.port",
-                "0"));
+            throws MeasurementException, InterruptedException, IOException, ExecutionException,
+                    WorldUnavailableException, PostgisMissingException {
         if (withPostgis) {
             progress.line("starting PostGIS");
             postgis = keep(PrivateCluster.start());
@@ -107,7 +113,7 @@ final class ChaosStack implements AutoCloseable {
             settings.put("world.postgis.user", postgis.user());
             settings.put("world.postgis.password", "");
         }
-        fill(settings, city);
+        fill(city);
         settings.put(
                 "devices.file",
                 Files.writeString(directory.resolve("devices.yaml"), Fleet.devices(city))
@@ -127,14 +133,12 @@ final class ChaosStack implements AutoCloseable {
         }
     }
 
-    private static void fill(Map<String, String> settings, SeededCity city)
-            throws InvalidSettingsException, WorldUnavailableException, InterruptedException, ExecutionException {
-        StackSettings all = Settings.load(Optional.empty(), settings, Map.of());
-        Wiring wiring = Wiring.of(all);
+    private void fill(SeededCity city) throws WorldUnavailableException, InterruptedException, ExecutionException {
+        Wiring wiring = wiring();
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
             admin.create(wiring.topics().fixed());
         }
-        try (WorldTarget world = WorldTarget.open(all, wiring)) {
+        try (WorldTarget world = WorldTarget.open(wiring.settings(), wiring)) {
             for (PhysicalEntity entity : city.entities()) {
                 world.upsert(entity);
             }
@@ -146,12 +150,8 @@ final class ChaosStack implements AutoCloseable {
             throws MeasurementException, InterruptedException {
         Part part = new Part(kind, index);
         Map<String, String> own = new HashMap<>(settings);
-        own.put("data", data(part).toString());
-        add(part, Processes.part(component, own));
-    }
-
-    private void add(Part part, ChildProcess process) {
-        processes.put(part, process);
+        own.put("data", data(part.toString()).toString());
+        processes.put(part, Processes.part(component, own));
         started.push(() -> process(part).kill());
     }
 
@@ -168,22 +168,49 @@ final class ChaosStack implements AutoCloseable {
     /** Deletes the data directory of a part whose process has ended. */
     void deleteData(Part part) throws MeasurementException {
         try {
-            TempDirectory.delete(data(part));
+            TempDirectory.delete(data(part.toString()));
         } catch (IOException e) {
             throw new MeasurementException("cannot delete the data of " + part, e);
         }
     }
 
-    private Path data(Part part) {
-        return directory.resolve(part.toString());
+    /** The data directory of one of the {@link #processes}; there is none if it stores nothing. */
+    Path data(String process) {
+        return directory.resolve(process);
     }
 
     /** The process that was started last for this part. */
     ChildProcess process(Part part) {
-        return Objects.requireNonNull(processes.get(part), () -> "no " + part);
+        return part.kind() == Step.Kind.KAFKA
+                ? kafka.brokers().get(part.index())
+                : Objects.requireNonNull(processes.get(part), () -> "no " + part);
     }
 
-    /** Starts a part again after its process has ended; returns when it is ready. */
+    /** All but PostGIS, by name. */
+    SortedMap<String, ChildProcess> processes() {
+        SortedMap<String, ChildProcess> all = new TreeMap<>();
+        processes.forEach((part, process) -> all.put(part.toString(), process));
+        List<ChildProcess> brokers = kafka.brokers();
+        for (int id = 0; id < brokers.size(); id++) {
+            all.put(KafkaCluster.name(id), brokers.get(id));
+        }
+        return all;
+    }
+
+    KafkaCluster kafka() {
+        return kafka;
+    }
+
+    /** How its processes reach Kafka and the world. */
+    Wiring wiring() {
+        try {
+            return Wiring.of(Settings.load(Optional.empty(), settings, Map.of()));
+        } catch (InvalidSettingsException e) {
+            throw new IllegalStateException("the settings are our own", e);
+        }
+    }
+
+    /** Starts a resolver, router or edge again after its process has ended; returns when it is ready. */
     void restart(Part part) throws MeasurementException, InterruptedException {
         processes.put(part, Processes.restart(process(part)));
     }
@@ -214,16 +241,13 @@ final class ChaosStack implements AutoCloseable {
                 return problem;
             }
         }
-        return Optional.empty();
+        return kafka.problem();
     }
 
     private Optional<String> problem(Part part) throws InterruptedException {
         ChildProcess process = process(part);
         if (!process.isAlive()) {
             return Optional.of(part + " is not running");
-        }
-        if (part.kind() == Step.Kind.KAFKA) {
-            return Optional.empty();
         }
         try {
             HttpResponse<String> ready = new Http(process.port("http")).get("/health/ready");

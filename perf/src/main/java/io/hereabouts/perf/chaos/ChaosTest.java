@@ -1,9 +1,11 @@
 package io.hereabouts.perf.chaos;
 
+import io.hereabouts.launcher.Wiring;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
+import io.hereabouts.schemas.kafka.Durability;
 import io.hereabouts.testkit.city.SeededCity;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,18 +25,16 @@ import java.util.stream.IntStream;
  */
 final class ChaosTest {
 
-    private static final int CITY_SIZE = 10;
+    static final int CITY_SIZE = 10;
+    private static final int FIXES_PER_SECOND = 50;
     private static final int QOS = 3;
     private static final long POLL_MILLIS = 100;
 
     /** Nothing being late for so long means that a fault is over. */
     private static final Duration STABLE = Duration.ofMillis(2_500);
 
-    /** Nothing having come for so long means that nothing of QoS 0 will. */
-    private static final Duration QUIET = Duration.ofSeconds(3);
-
     /** So long a stack may take to recover by itself; and so long copies may be in flight. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /**
      * What was handed over in a commit interval of 1 s, with as much again because the machine may be slow. What is in flight to an
@@ -76,22 +76,36 @@ final class ChaosTest {
     /**
      * Starts a stack, lets the schedule happen, and stops it.
      *
-     * @param withPostgis whether the world is in PostGIS instead of memory
      * @throws MeasurementException if something does not start
      */
     static void run(
-            List<Step> schedule, long seed, int rate, boolean withPostgis, Progress progress, Result.Builder result)
+            List<Step> schedule,
+            long seed,
+            int rate,
+            ChaosStack.Layout layout,
+            Progress progress,
+            Result.Builder result)
             throws MeasurementException, InterruptedException {
         schedule.forEach(step -> progress.line(step.toString()));
         SeededCity city = SeededCity.generate(seed, CITY_SIZE);
-        try (ChaosStack stack = ChaosStack.start(city, withPostgis, progress);
+        try (ChaosStack stack = ChaosStack.start(city, layout, progress);
                 Roaming roaming = new Roaming(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);
                 Fleet fleet = new Fleet(city, seed);
                 PublishLoop publishLoop = new PublishLoop(load, rate)) {
-            fleet.start(city, roaming);
+            if (layout.brokers() > 1) {
+                checkDurability(stack.wiring(), result);
+            }
+            fleet.start(city, roaming, FIXES_PER_SECOND);
             new ChaosTest(stack, roaming, load, publishLoop, result, progress).run(schedule, fleet);
         }
+    }
+
+    /** The cluster is what {@code topics check} asks for. */
+    private static void checkDurability(Wiring wiring, Result.Builder result) throws InterruptedException {
+        List<String> warnings = Durability.warnings(wiring.kafka(), wiring.topics());
+        warnings.forEach(result::note);
+        result.invariant("warnings of topics check", 0, warnings.size());
     }
 
     private void run(List<Step> schedule, Fleet fleet) throws MeasurementException, InterruptedException {
@@ -103,9 +117,7 @@ final class ChaosTest {
                 break;
             }
         }
-        fleet.park();
-        await(schedule.get(schedule.size() - 1), "all events delivered", () -> givenUp || fleet.isComplete());
-        fleet.report(result);
+        fleet.finish(givenUp ? Duration.ZERO : TIMEOUT, result);
         report((System.nanoTime() - begin) / 1e9);
     }
 
@@ -117,33 +129,36 @@ final class ChaosTest {
         counters.scrape(stack.edges());
         long then = System.nanoTime();
         new FaultInjector(stack, roaming, load, counters).inject(step);
-        await(step, "ready after the fault", () -> stack.problem().isEmpty());
-        long ready = System.nanoTime();
-        await(step, "stable after the fault", () -> isStable(ready));
-        double recovery = Math.max(ready, publishLoop.lastLate()) - then;
+        double recovery = (awaitRecovery(step, "the fault") - then) / 1e9;
+        if (step.fault() == Fault.BROKER) {
+            String line = String.format(
+                    Locale.ROOT,
+                    "killed %s: recovered without it after %.1f s",
+                    stack.kafka().lastKill(),
+                    recovery);
+            result.note(line);
+            progress.line("    " + line);
+            stack.kafka().startAll();
+            awaitRecovery(step, "the broker's return");
+        }
         publishLoop.pause();
         double seconds = window.seconds();
-        if (!settles(window)) {
+        if (!load.settles(TIMEOUT)) {
             giveUp(step, "all QoS 1 and 2 messages acknowledged and delivered");
         }
-        close(step, window, seconds, recovery / 1e9);
+        close(step, window, seconds, recovery);
+    }
+
+    /** Waits until the stack is ready and nothing is late; since when that is so, as {@link System#nanoTime}. */
+    private long awaitRecovery(Step step, String from) throws InterruptedException {
+        await(step, "ready after " + from, () -> stack.problem().isEmpty());
+        long ready = System.nanoTime();
+        await(step, "stable after " + from, () -> isStable(ready));
+        return Math.max(ready, publishLoop.lastLate());
     }
 
     private boolean isStable(long since) {
         return publishLoop.watched() - Math.max(publishLoop.lastLate(), since) > STABLE.toNanos();
-    }
-
-    /** Waits for what is in flight; whether all of QoS 1 and 2 arrived. */
-    private boolean settles(FaultWindow window) throws InterruptedException {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (System.nanoTime() - end < 0) {
-            load.settleQos0();
-            if (load.isAnswered() && window.isComplete() && System.nanoTime() - load.lastArrival() > QUIET.toNanos()) {
-                return true;
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
-        return false;
     }
 
     private void close(Step step, FaultWindow window, double seconds, double recovery) throws InterruptedException {

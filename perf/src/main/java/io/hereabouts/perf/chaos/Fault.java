@@ -11,11 +11,11 @@ enum Fault {
     ROUTER(0, 8, 20),
     /** SIGKILL to the resolver, which is replaced. */
     RESOLVER(0, 5, 15),
-    /** SIGKILL to the broker, which is started again. */
+    /** SIGKILL to all brokers, which are started again. */
     KAFKA(0, 5, 25),
     /** SIGSTOP to any of the above, SIGCONT later. */
     STALL(8, 15, 25),
-    /** The broker is stopped for a minute. */
+    /** All brokers are stopped for a minute. */
     OUTAGE(60, 60, 40),
     /** PostgreSQL is stopped at once; the world is in PostGIS then. */
     POSTGIS(8, 15, 15),
@@ -24,7 +24,9 @@ enum Fault {
     /** Clients move to the other edge, one after the other. */
     MOVE(0, 0, 25),
     /** SIGKILL to an edge, which is started again with the same id and an empty data directory. */
-    DISK(0, 5, 20);
+    DISK(0, 5, 20),
+    /** SIGKILL to the next of several brokers, which stays down until the stack has recovered without it. */
+    BROKER(0, 0, 50);
 
     private final int shortest;
     private final int longest;
@@ -52,7 +54,7 @@ enum Fault {
 
     /** Whether what was counted as dropped may come after all, because a process was killed before it had its answer. */
     boolean mayOvercountDrops() {
-        return killsEdge() || this == ROUTER || this == KAFKA;
+        return killsEdge() || this == ROUTER || this == KAFKA || this == BROKER;
     }
 
     @Override

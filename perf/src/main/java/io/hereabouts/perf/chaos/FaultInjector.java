@@ -22,14 +22,14 @@ final class FaultInjector {
         this.counters = counters;
     }
 
-    /** Does it and undoes it. */
+    /** Does it and, except for {@link Fault#BROKER}, undoes it. */
     void inject(Step step) throws MeasurementException, InterruptedException {
         ChildProcess process = stack.process(step.part());
         roaming.moveAtRandom(step.moves());
         switch (step.fault()) {
             case MOVE -> {}
             case EDGE, DISK -> killEdge(step);
-            case ROUTER, RESOLVER, KAFKA -> {
+            case ROUTER, RESOLVER -> {
                 process.kill();
                 TimeUnit.SECONDS.sleep(step.seconds());
                 stack.restart(step.part());
@@ -42,11 +42,12 @@ final class FaultInjector {
                     process.resume();
                 }
             }
-            case OUTAGE -> {
-                process.stop();
+            case KAFKA, OUTAGE -> {
+                stack.kafka().brokers().forEach(step.fault() == Fault.KAFKA ? ChildProcess::kill : ChildProcess::stop);
                 TimeUnit.SECONDS.sleep(step.seconds());
-                stack.restart(step.part());
+                stack.kafka().startAll();
             }
+            case BROKER -> stack.kafka().killNext();
             case POSTGIS -> {
                 stack.postgis().stop();
                 TimeUnit.SECONDS.sleep(step.seconds());

@@ -16,6 +16,7 @@ import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.oracle.EventOracle;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ final class Fleet implements AutoCloseable {
     static final int CLIENTS = 2;
 
     private static final int VEHICLES = 100;
-    private static final long PAUSE_MILLIS = 20;
+    private static final long POLL_MILLIS = 100;
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
     private static final Detection DETECTION = new Detection(Set.of(Event.ENTER, Event.EXIT, Event.CROSS), 0, 20);
 
@@ -98,8 +99,8 @@ final class Fleet implements AutoCloseable {
         return new Circle(new Location(corner.x, corner.y), 300);
     }
 
-    /** Connects, subscribes, and begins to drive. */
-    void start(SeededCity city, Roaming roaming) throws MeasurementException, InterruptedException {
+    /** Connects, subscribes, and begins to drive, with at most so many fixes of all vehicles together. */
+    void start(SeededCity city, Roaming roaming, int fixesPerSecond) throws MeasurementException, InterruptedException {
         MqttClient office = clients.add(roaming.connect("office", this::receive, () -> {}));
         office.subscribeOrFail("hereabouts/in/depot/+/fleet/#", 2, null, "");
         MqttClient.Answer answer = office.subscribe(
@@ -116,7 +117,8 @@ final class Fleet implements AutoCloseable {
             throw new MeasurementException("the moving stage was refused: " + answer.refusal());
         }
         MqttClient gateway = clients.add(roaming.connect("gateway", message -> {}, () -> {}));
-        var unused = driver.scheduleWithFixedDelay(() -> drive(gateway), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        var unused =
+                driver.scheduleWithFixedDelay(() -> drive(gateway), 0, 1_000 / fixesPerSecond, TimeUnit.MILLISECONDS);
     }
 
     private void drive(MqttClient gateway) {
@@ -157,19 +159,15 @@ final class Fleet implements AutoCloseable {
                 .add(event + " " + time);
     }
 
-    /** Sends no new fix. */
-    void park() {
+    /** Sends no new fix, waits at most so long for the events that are still expected, and compares them. */
+    void finish(Duration timeout, Result.Builder result) throws InterruptedException {
         CompletableFuture.runAsync(() -> parked = true, driver)
                 .completeOnTimeout(null, 1, TimeUnit.MINUTES)
                 .join();
-    }
-
-    /** Whether as many events have arrived as are expected. */
-    boolean isComplete() {
-        return count(received) >= count(expected);
-    }
-
-    void report(Result.Builder result) {
+        long end = System.nanoTime() + timeout.toNanos();
+        while (count(received) < count(expected) && System.nanoTime() - end < 0) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
         result.invariant("events delivered", count(expected), count(received))
                 .invariant(
                         "sequences of events that differ from the oracle's",

@@ -5,7 +5,8 @@ package io.hereabouts.perf.chaos;
  *
  * @param number from 1
  * @param at second at which it is due, counted from the first publication; later if an earlier one takes longer
- * @param part whom it hits; of {@link Fault#CUT} the edge, of {@link Fault#POSTGIS} the resolver that asks it
+ * @param part whom it hits; of {@link Fault#CUT} the edge, of {@link Fault#POSTGIS} the resolver that asks it;
+ *     {@link KafkaCluster#killNext} chooses for {@link Fault#BROKER}
  * @param seconds that it lasts
  * @param moves of random clients directly before the fault, an even number; if there are any, the clients of a killed
  *     edge move to the other one, and back when it has started again
@@ -44,6 +45,7 @@ record Step(int number, int at, Fault fault, Part part, int seconds, int moves) 
                     case OUTAGE -> part + " stopped, started again" + after;
                     case POSTGIS -> "PostGIS stopped, started again" + after;
                     case CUT -> "clients of " + part + " disconnected, restored" + after;
+                    case BROKER -> "SIGKILL the next broker, started again when the stack has recovered";
                     case MOVE -> moves + " moves";
                 };
         return fault.killsEdge() && moves > 0 ? moves + " moves, " + what + "; its clients move" : what;

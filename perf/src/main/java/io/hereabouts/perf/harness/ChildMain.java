@@ -3,7 +3,7 @@ package io.hereabouts.perf.harness;
 import io.hereabouts.testkit.process.ParentProcess;
 import java.util.List;
 
-/** Runs one {@link Component} until the parent process stops it or dies. */
+/** Runs one {@link Component} until the parent process stops it or dies, and reports its {@link ProcessUsage}. */
 public final class ChildMain {
 
     private ChildMain() {}
@@ -18,7 +18,9 @@ public final class ChildMain {
             return;
         }
         ParentProcess.reportReady(running.endpoints());
-        ParentProcess.awaitStop();
+        while (ParentProcess.awaitLine()) {
+            ParentProcess.reply(ProcessUsage.ofThisProcess());
+        }
         running.part().close();
         System.exit(0);
     }

@@ -24,11 +24,14 @@ import java.util.Optional;
 /** What {@link ChildMain} can run. Each takes its arguments as text and reports its endpoints. */
 enum Component {
 
-    /** A Kafka broker; arguments: its directory and port, 0 for any free one. */
+    /** A Kafka broker; arguments: its directory, its port or 0 for any free one, then settings. */
     KAFKA {
         @Override
         Running start(List<String> arguments) throws Exception {
-            EmbeddedKafka kafka = EmbeddedKafka.launch(Path.of(arguments.get(0)), Integer.parseInt(arguments.get(1)));
+            EmbeddedKafka kafka = EmbeddedKafka.launch(
+                    Path.of(arguments.get(0)),
+                    Integer.parseInt(arguments.get(1)),
+                    settings -> settings.putAll(ParentProcess.parseSettings(arguments.subList(2, arguments.size()))));
             return new Running(kafka, Map.of("kafka", kafka.bootstrapServers()));
         }
     },

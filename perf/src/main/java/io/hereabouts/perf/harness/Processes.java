@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Starts brokers and components as child processes. Each method returns when the process is ready; the process ends on
+ * Starts brokers and components as child processes. Unless it says otherwise, a method returns when the process is ready; the process ends on
  * {@link ChildProcess#stop}, or with this JVM. Endpoints are named {@code kafka}, {@code mqtt} and {@code http}.
  */
 public final class Processes {
@@ -29,9 +29,20 @@ public final class Processes {
         return startIsolated(measured(Component.KAFKA).arguments(directory, 0));
     }
 
-    /** A small Kafka broker that keeps its port across restarts. */
-    public static ChildProcess kafka(Path directory, int port) throws MeasurementException, InterruptedException {
-        return startIsolated(small(Component.KAFKA).arguments(directory, port));
+    /**
+     * A small Kafka broker that keeps its port across restarts. Returns at once, because a node of a cluster is not
+     * ready before the others run: see {@link #awaitReady(ChildProcess)}.
+     */
+    public static ChildProcess startKafka(Path directory, int port, Map<String, String> settings) {
+        return small(Component.KAFKA)
+                .arguments(directory, port)
+                .settings(settings)
+                .start();
+    }
+
+    /** Waits for a process that has been started. */
+    public static void awaitReady(ChildProcess started) throws MeasurementException, InterruptedException {
+        awaitReady(() -> started);
     }
 
     /** A small router, resolver or edge, as its command starts it. */
@@ -90,7 +101,11 @@ public final class Processes {
     }
 
     private static Jvm small(Component component) {
-        return jvm(component).small(SMALL_HEAP_MEGABYTES).options(inheritedOptions());
+        // by default a full collection leaves some garbage in place, which would count as heap in use
+        return jvm(component)
+                .small(SMALL_HEAP_MEGABYTES)
+                .options(List.of("-XX:MarkSweepDeadRatio=0"))
+                .options(inheritedOptions());
     }
 
     private static Jvm jvm(Component component) {

@@ -48,6 +48,16 @@ class ChaosIT {
                 .satisfies(figure -> assertThat(figure.rounds()).hasSize(5 * 20));
     }
 
+    @Test
+    void shouldLoseNothingWhenEachOfThreeBrokersIsKilled() throws Exception {
+        Result result = Benchmarks.run("chaos --brokers 3 --minutes 3 --seed " + SEED + " --rate " + RATE);
+
+        assertNothingLost(result);
+        assertThat(result.invariants()).contains(new Invariant("warnings of topics check", 0, 0));
+        assertThat(String.join("\n", result.notes()))
+                .contains("killed kafka-0", "killed kafka-1", "killed kafka-2", "the active controller");
+    }
+
     private static void assertNothingLost(Result result) {
         assertThat(result.invariants())
                 .allSatisfy(invariant -> assertThat(invariant).matches(Invariant::holds));

@@ -11,9 +11,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -36,6 +38,7 @@ public final class ChildProcess implements AutoCloseable {
     private final CompletableFuture<Map<String, String>> endpoints = new CompletableFuture<>();
     private final CountDownLatch openStreams = new CountDownLatch(2);
     private final Deque<String> output = new ArrayDeque<>();
+    private final BlockingQueue<Map<String, String>> replies = new LinkedBlockingQueue<>();
     private volatile String failure = "";
 
     private ChildProcess(Jvm jvm, Process process) {
@@ -115,6 +118,20 @@ public final class ChildProcess implements AutoCloseable {
     public void sendLine() throws IOException {
         process.getOutputStream().write('\n');
         process.getOutputStream().flush();
+    }
+
+    /**
+     * Sends a line, and waits for {@link ParentProcess#reply}. For one thread at a time.
+     *
+     * @throws IOException if it has exited, or does not reply within two minutes
+     */
+    public Map<String, String> ask() throws IOException, InterruptedException {
+        sendLine();
+        Map<String, String> reply = replies.poll(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        if (reply == null) {
+            throw new IOException("Timed out after " + START_TIMEOUT.toSeconds() + " s waiting for a reply of " + this);
+        }
+        return reply;
     }
 
     /** Closes its standard input, see {@link ParentProcess#awaitStop}; kills it if it still runs after 30 s. */
@@ -217,7 +234,9 @@ public final class ChildProcess implements AutoCloseable {
     private void readStandardOutput() {
         read(process.getInputStream(), line -> {
             if (line.startsWith(ParentProcess.READY)) {
-                endpoints.complete(ParentProcess.parseEndpoints(line));
+                endpoints.complete(ParentProcess.parseReport(line));
+            } else if (line.startsWith(ParentProcess.REPLY)) {
+                replies.add(ParentProcess.parseReport(line));
             } else if (line.startsWith(ParentProcess.FAILED)) {
                 failure = line.substring(ParentProcess.FAILED.length());
                 endpoints.completeExceptionally(new IllegalStateException(failure));

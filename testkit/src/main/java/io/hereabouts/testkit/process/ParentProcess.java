@@ -11,6 +11,7 @@ import java.util.Map;
 public final class ParentProcess {
 
     static final String READY = "#ready";
+    static final String REPLY = "#reply";
     static final String FAILED = "#failed ";
 
     private ParentProcess() {}
@@ -21,8 +22,21 @@ public final class ParentProcess {
      * @param endpoints ports or addresses by name; none contains a space
      */
     public static void reportReady(Map<String, ?> endpoints) {
-        StringBuilder line = new StringBuilder(READY);
-        endpoints.forEach(
+        report(READY, endpoints);
+    }
+
+    /**
+     * Ends {@link ChildProcess#ask}.
+     *
+     * @param values by name; none contains a space
+     */
+    public static void reply(Map<String, ?> values) {
+        report(REPLY, values);
+    }
+
+    private static void report(String kind, Map<String, ?> values) {
+        StringBuilder line = new StringBuilder(kind);
+        values.forEach(
                 (name, value) -> line.append(' ').append(name).append('=').append(value));
         System.out.println(line);
     }
@@ -52,7 +66,7 @@ public final class ParentProcess {
         return settings;
     }
 
-    static Map<String, String> parseEndpoints(String readyLine) {
-        return parseSettings(Arrays.stream(readyLine.split(" ", -1)).skip(1).toList());
+    static Map<String, String> parseReport(String line) {
+        return parseSettings(Arrays.stream(line.split(" ", -1)).skip(1).toList());
     }
 }

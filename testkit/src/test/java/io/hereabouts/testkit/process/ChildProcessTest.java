@@ -26,6 +26,13 @@ class ChildProcessTest {
     }
 
     @Test
+    void shouldReplyWhenAsked() throws Exception {
+        try (ChildProcess child = start(Map.of())) {
+            assertThat(List.of(child.ask(), child.ask())).containsExactly(Map.of("asked", "1"), Map.of("asked", "2"));
+        }
+    }
+
+    @Test
     void shouldRestartAfterAKillAndRunShutdownHooksOnlyOnSigterm() throws Exception {
         try (ChildProcess killed = start(Map.of()).awaitReady()) {
             killed.kill();
@@ -80,7 +87,9 @@ class ChildProcessTest {
             }
             Runtime.getRuntime().addShutdownHook(new Thread(() -> System.out.println("shutdown hook")));
             ParentProcess.reportReady(settings);
-            ParentProcess.awaitStop();
+            for (int asked = 1; ParentProcess.awaitLine(); asked++) {
+                ParentProcess.reply(Map.of("asked", asked));
+            }
         }
     }
 }

@@ -1,0 +1,258 @@
+package io.hereabouts.perf.chaos;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.launcher.Wiring;
+import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.GeometryFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces clients and entities, one of each in every round, on a thread of its own. Their number stays the same, but
+ * no client id, descriptor, geofence, shared subscription group or id in the world comes twice: what a process keeps of them
+ * is a leak. Nothing of it is delivered to a {@link ChaosLoad} or a {@link Fleet}. Thread-safe.
+ */
+final class Churn implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Churn.class);
+    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+    private static final GeometryFactory GEOMETRY = new GeometryFactory();
+
+    private static final long PAUSE_MILLIS = 500;
+    private static final int CLIENTS = 30;
+    private static final int KIOSKS = 100;
+    private static final long SESSION_SECONDS = 20;
+
+    /**
+     * Topic names and entity ids that clients publish with. They recur, because an edge has caches by them that are
+     * bounded, but too large to fill within an hour.
+     */
+    private static final int PUBLISHED_NAMES = 200;
+
+    /** How a client leaves. */
+    private enum Departure {
+        UNSUBSCRIBES,
+        LETS_ITS_SESSION_EXPIRE,
+        LEAVES_ITS_WILL,
+        IS_TAKEN_OVER_ON_THE_OTHER_EDGE
+    }
+
+    private record Visitor(int number, MqttTestClient client) {}
+
+    private final SeededCity city;
+    private final Envelope streets = new Envelope();
+    private final List<MqttAddress> edges;
+    private final WorldTarget world;
+    private final Random random;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+    private final Deque<Visitor> visitors = new ArrayDeque<>();
+    private final AtomicLong rounds = new AtomicLong();
+    private final AtomicLong failures = new AtomicLong();
+    private final AtomicLong received = new AtomicLong();
+    private int next;
+
+    /** Becomes the writer of the stack's world. */
+    Churn(ChaosStack stack, SeededCity city, long seed) throws MeasurementException {
+        this.city = city;
+        this.edges = stack.addresses();
+        this.random = new Random(seed);
+        city.entities()
+                .forEach(entity -> streets.expandToInclude(entity.geometry().getEnvelopeInternal()));
+        Wiring wiring = stack.wiring();
+        try {
+            this.world = WorldTarget.open(wiring.settings(), wiring);
+        } catch (WorldUnavailableException e) {
+            throw new MeasurementException("cannot open the world", e);
+        }
+    }
+
+    void start() {
+        var unused = thread.scheduleWithFixedDelay(this::round, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** The rounds so far in which nothing failed. */
+    long rounds() {
+        return rounds.get();
+    }
+
+    /** A busy machine can make an edge refuse a packet, so a failure is counted and ends nothing. */
+    private void round() {
+        int number = next++;
+        try {
+            changeWorld(number);
+            while (visitors.size() >= CLIENTS) {
+                leave(visitors.removeFirst());
+            }
+            arrive(number);
+            rounds.incrementAndGet();
+        } catch (WorldUnavailableException | RuntimeException e) {
+            if (!thread.isShutdown()) {
+                failures.incrementAndGet();
+                LOG.warn("Round {} of the churn failed: {}", number, e.toString());
+            }
+        }
+    }
+
+    /** One kiosk opens, one moves and one closes. */
+    private void changeWorld(int number) throws WorldUnavailableException {
+        world.upsert(kiosk(number));
+        if (number >= KIOSKS) {
+            world.upsert(kiosk(number - KIOSKS / 2));
+            world.delete(kioskId(number - KIOSKS));
+        }
+        world.finish();
+    }
+
+    private PhysicalEntity kiosk(int number) {
+        Location at = anywhere();
+        return new PhysicalEntity(
+                kioskId(number),
+                GEOMETRY.createPoint(new Coordinate(at.lon(), at.lat())),
+                new TreeSet<>(Set.of(Category.of("kiosk"))));
+    }
+
+    private static EntityId kioskId(int number) {
+        return EntityId.of("kiosk/" + number);
+    }
+
+    private void arrive(int number) {
+        MqttTestClient client = client(number, number % edges.size());
+        visitors.add(new Visitor(number, client));
+        MqttQos qos = MqttPackets.qos(random.nextInt(3));
+        client.blocking()
+                .connectWith()
+                .sessionExpiryInterval(SESSION_SECONDS)
+                .userProperties(
+                        MqttPackets.userProperties(NAMES.location(), anywhere().toString()))
+                .willPublish(about(number, "wills/", "gone"))
+                .send();
+        String descriptor = "{\"stages\":[{\"references\":[\"zone/" + (1 + random.nextInt(city.size() * city.size()))
+                + "\"],\"categories\":[\"detector\",\"kiosk\"],\"where\":{\"relation\":\"dwithin\",\"distance\":"
+                + random.nextDouble(100, 500) + "}}]}";
+        client.subscribe("traffic/#", qos, NAMES.neighborhood(), descriptor);
+        String circle = GeofenceCodec.write(new Circle(anywhere(), random.nextDouble(500, 2_000)));
+        client.subscribe("fleet/#", qos, NAMES.geofence(), circle, NAMES.detect(), "enter,exit");
+        client.subscribe(
+                "visitors/#",
+                qos,
+                NAMES.geofence(),
+                "AROUND (" + random.nextInt(500, 2_000) + ")",
+                NAMES.contentFilter(),
+                "payload != " + number);
+        client.subscribe("$share/group-" + number / 3 + "/wills/#", MqttQos.AT_LEAST_ONCE);
+        client.publish("hereabouts/location", MqttQos.AT_LEAST_ONCE, anywhere().toString());
+        retain(client, number, String.valueOf(number));
+    }
+
+    private void leave(Visitor visitor) {
+        int number = visitor.number();
+        try (MqttTestClient client = visitor.client()) {
+            if (!client.isConnected()) {
+                throw new IllegalStateException("its client was disconnected: " + client.disconnectCause());
+            }
+            retain(client, number, "");
+            switch (Departure.values()[random.nextInt(Departure.values().length)]) {
+                case UNSUBSCRIBES -> {
+                    for (String filter : List.of("traffic/#", "fleet/#", "visitors/#")) {
+                        client.blocking().unsubscribeWith().topicFilter(filter).send();
+                    }
+                    client.endSession();
+                }
+                case LETS_ITS_SESSION_EXPIRE -> client.disconnect();
+                case LEAVES_ITS_WILL ->
+                    client.blocking()
+                            .disconnectWith()
+                            .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                            .send();
+                case IS_TAKEN_OVER_ON_THE_OTHER_EDGE -> {
+                    try (MqttTestClient successor = client(number, (number + 1) % edges.size())) {
+                        if (!successor.resumeSession(SESSION_SECONDS)) {
+                            throw new IllegalStateException("its client got Session Present 0");
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private MqttTestClient client(int number, int edge) {
+        return MqttTestClient.builder(edges.get(edge).port(), "visitor-" + number)
+                .listener(message -> received.incrementAndGet())
+                .build();
+    }
+
+    private void retain(MqttTestClient client, int number, String payload) {
+        client.blocking()
+                .publish(about(number, "visitors/", payload)
+                        .extend()
+                        .retain(true)
+                        .build());
+    }
+
+    private Mqtt5Publish about(int number, String topicPrefix, String payload) {
+        return MqttPackets.message(
+                topicPrefix + number % PUBLISHED_NAMES,
+                MqttQos.AT_LEAST_ONCE,
+                payload,
+                NAMES.entity(),
+                "visitor/" + number % PUBLISHED_NAMES,
+                NAMES.location(),
+                anywhere().toString());
+    }
+
+    private Location anywhere() {
+        return new Location(
+                random.nextDouble(streets.getMinX(), streets.getMaxX()),
+                random.nextDouble(streets.getMinY(), streets.getMaxY()));
+    }
+
+    void report(Result.Builder result) {
+        result.figure(Measurement.single("churn, clients and world versions", "", (double) rounds.get()))
+                .figure(Measurement.single("churn, failed rounds", "", (double) failures.get()))
+                .figure(Measurement.single("churn, received", "copies", (double) received.get()));
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        try {
+            if (thread.awaitTermination(1, TimeUnit.MINUTES)) {
+                visitors.forEach(visitor -> visitor.client().close());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            thread.shutdownNow();
+            world.close();
+        }
+    }
+}

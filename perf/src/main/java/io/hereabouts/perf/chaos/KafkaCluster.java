@@ -1,0 +1,185 @@
+package io.hereabouts.perf.chaos;
+
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Processes;
+import io.hereabouts.testkit.kafka.KafkaSecurity;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Ports;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The Kafka of a {@link ChaosStack}: nodes that are broker and controller, each a process, with ids from 0. Several are
+ * set up as for production: everything is on all of them, {@code min.insync.replicas} is 2, and every connection has
+ * SASL and TLS. Kafka's timeouts have their defaults. For one thread.
+ */
+final class KafkaCluster implements AutoCloseable {
+
+    private static final String LOOPBACK = "127.0.0.1";
+
+    private final List<ChildProcess> brokers = new ArrayList<>();
+    private final Map<String, String> stackSettings = new HashMap<>();
+    private final Admin admin;
+    private final List<Kill> kills = new ArrayList<>();
+    private boolean oneIsDown;
+
+    /**
+     * Starts the brokers and does not wait for them.
+     *
+     * @param directory gets a directory for each broker, by its {@link #name}
+     * @param more settings of the brokers
+     */
+    KafkaCluster(Path directory, int size, Map<String, String> more) throws IOException, GeneralSecurityException {
+        List<Integer> ports = IntStream.generate(Ports::free)
+                .distinct()
+                .limit(2L * size)
+                .boxed()
+                .toList();
+        List<String> addresses =
+                ports.stream().map(port -> LOOPBACK + ":" + port).toList();
+        String servers = String.join(",", addresses.subList(0, size));
+        stackSettings.put("kafka.bootstrap-servers", servers);
+        stackSettings.put("topics.replication", String.valueOf(size));
+        Map<String, Object> client = new HashMap<>(Map.of(
+                AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
+                servers,
+                AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
+                5_000));
+        Map<String, String> settings = new HashMap<>(more);
+        settings.put("cluster.id", Uuid.randomUuid().toString());
+        settings.put(
+                "controller.quorum.voters",
+                IntStream.range(0, size)
+                        .mapToObj(id -> id + "@" + addresses.get(size + id))
+                        .collect(Collectors.joining(",")));
+        if (size > 1) {
+            KafkaSecurity security = KafkaSecurity.make(directory);
+            stackSettings.put("kafka.settings-file", security.clientFile().toString());
+            client.putAll(security.brokerSettings());
+            settings.putAll(security.brokerSettings());
+            settings.put("min.insync.replicas", "2");
+            settings.put("transaction.state.log.min.isr", "2");
+            settings.put("transaction.state.log.replication.factor", String.valueOf(size));
+            settings.put("offsets.topic.replication.factor", String.valueOf(size));
+        }
+        this.admin = Admin.create(client);
+        for (int id = 0; id < size; id++) {
+            settings.put("node.id", String.valueOf(id));
+            settings.put("listeners", "BROKER://" + addresses.get(id) + ",CONTROLLER://" + addresses.get(size + id));
+            brokers.add(Processes.startKafka(directory.resolve(name(id)), ports.get(id), settings));
+        }
+    }
+
+    static String name(int id) {
+        return "kafka-" + id;
+    }
+
+    /** With these a process of Hereabouts uses it. */
+    Map<String, String> stackSettings() {
+        return Map.copyOf(stackSettings);
+    }
+
+    /** The process that was started last for each id. */
+    List<ChildProcess> brokers() {
+        return List.copyOf(brokers);
+    }
+
+    /** A client that is closed with this. */
+    Admin admin() {
+        return admin;
+    }
+
+    /** Starts the brokers again that have ended; returns when all are ready. */
+    void startAll() throws MeasurementException, InterruptedException {
+        brokers.replaceAll(broker -> broker.isAlive() ? broker : broker.restart());
+        for (ChildProcess broker : brokers) {
+            Processes.awaitReady(broker);
+        }
+        oneIsDown = false;
+    }
+
+    /** A broker was killed. */
+    record Kill(int id, boolean wasActiveController) {
+        @Override
+        public String toString() {
+            return name(id) + (wasActiveController ? ", the active controller" : "");
+        }
+    }
+
+    /** Kills each broker in turn. Each turn begins with the active controller. */
+    void killNext() throws MeasurementException, InterruptedException {
+        try {
+            // a broker that was killed before would otherwise lead nothing for five minutes
+            admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+            int controller = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+            int id = kills.size() % brokers.size() == 0
+                    ? controller
+                    : (lastKill().id() + 1) % brokers.size();
+            brokers.get(id).kill();
+            kills.add(new Kill(id, id == controller));
+            oneIsDown = true;
+        } catch (ExecutionException e) {
+            throw new MeasurementException("cannot find the active controller", e);
+        }
+    }
+
+    /** What {@link #killNext} did the last time. */
+    Kill lastKill() {
+        return kills.get(kills.size() - 1);
+    }
+
+    /** Empty if all brokers run and are in sync. After {@link #killNext}: if all others are, and that one is not. */
+    Optional<String> problem() throws InterruptedException {
+        Set<Integer> expected = IntStream.range(0, brokers.size())
+                .filter(id -> !(oneIsDown && id == lastKill().id()))
+                .boxed()
+                .collect(Collectors.toSet());
+        for (int id : expected) {
+            if (!brokers.get(id).isAlive()) {
+                return Optional.of(name(id) + " is not running");
+            }
+        }
+        try {
+            Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                    .names()
+                    .get();
+            return admin.describeTopics(topics).allTopicNames().get().values().stream()
+                    .filter(topic -> !hasInSync(topic, expected))
+                    .findFirst()
+                    .map(topic -> "the in-sync replicas of " + topic.name() + " are not " + expected);
+        } catch (ExecutionException e) {
+            return Optional.of("Kafka does not answer: " + e.getMessage());
+        }
+    }
+
+    private static boolean hasInSync(TopicDescription topic, Set<Integer> ids) {
+        return topic.partitions().stream().allMatch(partition -> partition.isr().stream()
+                .map(Node::id)
+                .collect(Collectors.toSet())
+                .equals(ids));
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ZERO);
+        brokers.forEach(ChildProcess::kill);
+    }
+}

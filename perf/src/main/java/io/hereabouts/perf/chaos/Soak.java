@@ -1,0 +1,177 @@
+package io.hereabouts.perf.chaos;
+
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Target;
+import io.hereabouts.testkit.city.SeededCity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+
+/**
+ * Looks for leaks: the load of the chaos test and a {@link Churn} on processes that are never restarted. After each
+ * period the delivery accounting is closed and every {@link Resource} is sampled. QoS 0 is not accounted for, because
+ * the edges' drop counters include the clients of the churn.
+ */
+final class Soak {
+
+    private static final Duration PERIOD = Duration.ofSeconds(30);
+    private static final int FIXES_PER_SECOND = 5;
+    private static final int MOVES_PER_PERIOD = 4;
+    private static final int LINES_SHOWN = 20;
+
+    /** Without churn everything levels off. A busy machine may hold it up for so many percent of the periods. */
+    private static final double MAX_IDLE_PERCENT = 5;
+
+    private static final Map<String, String> BROKER_SETTINGS = Map.of(
+            "log.roll.ms", "60000",
+            "log.retention.check.interval.ms", "10000");
+
+    /** Minutes in place of days, so that Kafka's disk can level off within the run. */
+    private static final Map<String, String> TOPIC_SETTINGS = Map.of(
+            TopicConfig.SEGMENT_MS_CONFIG, "60000",
+            TopicConfig.RETENTION_MS_CONFIG, "600000",
+            TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, "120000",
+            TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG, "180000",
+            TopicConfig.DELETE_RETENTION_MS_CONFIG, "120000");
+
+    private final ChaosStack stack;
+    private final Roaming roaming;
+    private final ChaosLoad load;
+    private final PublishLoop publishLoop;
+    private final Churn churn;
+    private final Progress progress;
+    private final ResourceSamples samples = new ResourceSamples();
+    private final Map<Integer, QosTotals> sums = new TreeMap<>();
+    private final List<String> violations = new ArrayList<>();
+    private final List<Long> churnRounds = new ArrayList<>();
+
+    private Soak(
+            ChaosStack stack,
+            Roaming roaming,
+            ChaosLoad load,
+            PublishLoop publishLoop,
+            Churn churn,
+            Progress progress) {
+        this.stack = stack;
+        this.roaming = roaming;
+        this.load = load;
+        this.publishLoop = publishLoop;
+        this.churn = churn;
+        this.progress = progress;
+    }
+
+    /**
+     * Starts a stack, keeps it busy for so long, and stops it.
+     *
+     * @throws MeasurementException if something does not start
+     */
+    static void run(Duration duration, long seed, int rate, int brokers, Progress progress, Result.Builder result)
+            throws MeasurementException, InterruptedException {
+        SeededCity city = SeededCity.generate(seed, ChaosTest.CITY_SIZE);
+        try (ChaosStack stack =
+                        ChaosStack.start(city, new ChaosStack.Layout(brokers, false, BROKER_SETTINGS), progress);
+                Roaming roaming = new Roaming(stack.addresses(), seed);
+                ChaosLoad load = ChaosLoad.open(city, seed, roaming);
+                Fleet fleet = new Fleet(city, seed);
+                Churn churn = new Churn(stack, city, seed);
+                PublishLoop publishLoop = new PublishLoop(load, rate)) {
+            shortenRetention(stack.kafka().admin());
+            fleet.start(city, roaming, FIXES_PER_SECOND);
+            churn.start();
+            new Soak(stack, roaming, load, publishLoop, churn, progress).run(duration, fleet, result);
+        }
+    }
+
+    private static void shortenRetention(Admin admin) throws MeasurementException, InterruptedException {
+        List<AlterConfigOp> changes = TOPIC_SETTINGS.entrySet().stream()
+                .map(it -> new AlterConfigOp(new ConfigEntry(it.getKey(), it.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        try {
+            admin.incrementalAlterConfigs(admin.listTopics().names().get().stream()
+                            .collect(Collectors.toMap(
+                                    topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic), topic -> changes)))
+                    .all()
+                    .get();
+        } catch (ExecutionException e) {
+            throw new MeasurementException("cannot shorten the retention of the Kafka topics", e);
+        }
+    }
+
+    private void run(Duration duration, Fleet fleet, Result.Builder result) throws InterruptedException {
+        progress.line("minute, then of each process: heap in MiB/threads/file handles/disk in MiB");
+        long begin = System.nanoTime();
+        try {
+            while (System.nanoTime() - begin < duration.toNanos()) {
+                period();
+                double minute = (System.nanoTime() - begin) / 60e9;
+                progress.line(String.format(Locale.ROOT, "%5.1f  %s", minute, samples.take(stack, minute)));
+            }
+        } catch (MeasurementException e) {
+            // the samples so far may show why
+            violated("given up: " + e.getMessage());
+        }
+        fleet.finish(ChaosTest.TIMEOUT, result);
+        result.figure(Measurement.single("run", "s", (System.nanoTime() - begin) / 1e9));
+        report(result);
+    }
+
+    private void period() throws MeasurementException, InterruptedException {
+        long roundsBefore = churn.rounds();
+        FaultWindow window = publishLoop.begin();
+        roaming.moveAtRandom(MOVES_PER_PERIOD);
+        TimeUnit.NANOSECONDS.sleep(window.begin() + PERIOD.toNanos() - System.nanoTime());
+        publishLoop.pause();
+        publishLoop.check();
+        boolean settled = load.settles(ChaosTest.TIMEOUT);
+        churnRounds.add(churn.rounds() - roundsBefore);
+        window.violations().forEach(this::violated);
+        for (QosTotals totals : window.close(Map.of(), 0)) {
+            if (totals.qos() > 0) {
+                sums.merge(totals.qos(), totals, QosTotals::plus);
+                totals.violations(Fault.MOVE, 0).forEach(this::violated);
+            }
+        }
+        if (!settled) {
+            throw new MeasurementException("not all QoS 1 and 2 messages were acknowledged and delivered within "
+                    + ChaosTest.TIMEOUT.toSeconds() + " s: " + stack.problem().orElse("all processes are ready"));
+        }
+    }
+
+    private void violated(String line) {
+        if (violations.size() < LINES_SHOWN) {
+            progress.line("    VIOLATION: " + line);
+        }
+        violations.add(line);
+    }
+
+    private void report(Result.Builder result) {
+        sums.forEach((qos, totals) -> result.note(totals.toString())
+                .invariant("QoS " + qos + ": delivered", totals.expected(), totals.delivered()));
+        violations.stream().limit(LINES_SHOWN).forEach(line -> result.note("VIOLATION: " + line));
+        result.figure(Measurement.single("publications", "", load.published()))
+                .invariant("QoS 2: duplicates after the period was closed", 0, load.lateDuplicates(2))
+                .invariant("sessions lost", 0, roaming.sessionsLost())
+                .invariant("guarantee violations", 0, violations.size());
+        churn.report(result);
+        double idle = churnRounds.stream()
+                .mapToDouble(rounds -> rounds == 0 ? 100 : 0)
+                .average()
+                .orElse(100);
+        result.target(new Target("periods without churn", "%", MAX_IDLE_PERCENT, idle));
+        samples.report(result);
+    }
+}
