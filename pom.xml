@@ -40,7 +40,6 @@
     <kafka.version>4.3.1</kafka.version>
     <avro.version>1.12.2</avro.version>
     <hivemq.version>2025.5</hivemq.version>
-    <hivemq-sdk.version>4.46.1</hivemq-sdk.version>
     <hivemq-client.version>1.3.13</hivemq-client.version>
     <jackson.version>2.22.4</jackson.version>
     <netty.version>4.1.137.Final</netty.version>
@@ -58,7 +57,7 @@
     <test.jvm.args>-Xmx2g</test.jvm.args>
     <test.timeout.seconds>600</test.timeout.seconds>
     <it.timeout.seconds>1800</it.timeout.seconds>
-    <it.excluded.tags>chaos,perf,real-data,slow</it.excluded.tags>
+    <it.excluded.tags>chaos,docker,perf,real-data,release,slow</it.excluded.tags>
     <!-- ./verify builds two modules at a time. Modules that run alone, or whose tests mostly wait, set more forks. -->
     <test.forks>1</test.forks>
     <it.forks>2</it.forks>
@@ -96,6 +95,13 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <dependency>
+        <groupId>org.testcontainers</groupId>
+        <artifactId>testcontainers-bom</artifactId>
+        <version>2.0.5</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
 
       <!-- our own modules -->
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-model</artifactId><version>${project.version}</version></dependency>
@@ -126,7 +132,6 @@
       <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version></dependency>
 
       <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-community-edition-embedded</artifactId><version>${hivemq.version}</version></dependency>
-      <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-extension-sdk</artifactId><version>${hivemq-sdk.version}</version></dependency>
       <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-mqtt-client</artifactId><version>${hivemq-client.version}</version></dependency>
       <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.mqttv5.client</artifactId><version>1.2.5</version></dependency>
 
@@ -135,7 +140,6 @@
 
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.14</version></dependency>
       <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.55.1</version></dependency>
-      <dependency><groupId>net.postgis</groupId><artifactId>postgis-jdbc</artifactId><version>2025.1.1</version></dependency>
       <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version></dependency>
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-core</artifactId><version>13.12.0</version></dependency>
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><version>13.12.0</version></dependency>
@@ -199,7 +203,6 @@
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>4.0.5</version></dependency>
       <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.2.20</version></dependency>
-      <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib-common</artifactId><version>1.9.25</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
       <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.21.0</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.20.0</version></dependency>
@@ -211,7 +214,6 @@
       <dependency><groupId>org.scala-lang</groupId><artifactId>scala-reflect</artifactId><version>2.13.18</version></dependency>
       <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId><version>26.1.0</version></dependency>
       <dependency><groupId>org.reactivestreams</groupId><artifactId>reactive-streams</artifactId><version>1.0.4</version></dependency>
-      <dependency><groupId>commons-logging</groupId><artifactId>commons-logging</artifactId><version>1.3.5</version></dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -439,7 +441,7 @@
       <!-- ./verify full: all tests, with coverage. -->
       <id>full</id>
       <properties>
-        <it.excluded.tags/>
+        <it.excluded.tags>docker</it.excluded.tags>
         <test.jvm.tuning/>
         <it.jvm.tuning/>
       </properties>
@@ -473,6 +475,95 @@
       </build>
     </profile>
     <profile>
+      <!-- Writes target/licenses, in the modules that name these two plugins because they ship their dependencies. -->
+      <id>release</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.codehaus.mojo</groupId>
+              <artifactId>license-maven-plugin</artifactId>
+              <version>2.7.0</version>
+              <executions>
+                <execution>
+                  <goals>
+                    <goal>add-third-party</goal>
+                  </goals>
+                  <phase>prepare-package</phase>
+                  <configuration>
+                    <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                    <force>true</force>
+                    <includedScopes>compile,runtime</includedScopes>
+                    <excludedGroups>io.hereabouts</excludedGroups>
+                    <!-- an SPDX identifier, and how the libraries' POMs spell it -->
+                    <licenseMerges>
+                      <licenseMerge>Apache-2.0 | Apache 2.0 | Apache 2.0 License | Apache Licence 2.0 | Apache License 2.0
+                        | Apache License, Version 2.0 | The Apache License, Version 2.0
+                        | The Apache Software License, Version 2.0 | The Apache Software License, version 2.0</licenseMerge>
+                      <licenseMerge>BSD-2-Clause | BSD 2-Clause License</licenseMerge>
+                      <licenseMerge>BSD-3-Clause | BSD 3-clause | The BSD License | Go License | EDL 1.0
+                        | Eclipse Distribution License - v 1.0</licenseMerge>
+                      <licenseMerge>CC0-1.0 | Public Domain, per Creative Commons CC0</licenseMerge>
+                      <licenseMerge>CDDL-1.1 | CDDL + GPLv2 with classpath exception</licenseMerge>
+                      <licenseMerge>EPL-1.0 | Eclipse Public License - v 1.0</licenseMerge>
+                      <licenseMerge>EPL-2.0 | EPL 2.0 | Eclipse Public License - v 2.0 | Eclipse Public License, Version 2.0</licenseMerge>
+                      <licenseMerge>GPL-2.0-only | GNU General Public License, version 2</licenseMerge>
+                      <licenseMerge>GPL-2.0-only WITH Classpath-exception-2.0 | GPL2 w/ CPE
+                        | GNU General Public License (GPL), version 2, with the Classpath exception</licenseMerge>
+                      <licenseMerge>LGPL-3.0-only | GNU General Lesser Public License (LGPL) version 3.0
+                        | GNU Library or Lesser General Public License (LGPL)</licenseMerge>
+                      <licenseMerge>MIT | The MIT License | SPDX-License-Identifier: MIT | Bouncy Castle Licence</licenseMerge>
+                    </licenseMerges>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-dependency-plugin</artifactId>
+              <version>3.8.1</version>
+              <executions>
+                <execution>
+                  <id>notices</id>
+                  <goals>
+                    <goal>unpack-dependencies</goal>
+                  </goals>
+                  <phase>prepare-package</phase>
+                  <configuration>
+                    <outputDirectory>${project.build.directory}/licenses/notices</outputDirectory>
+                    <includeScope>runtime</includeScope>
+                    <excludeGroupIds>io.hereabouts</excludeGroupIds>
+                    <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+                    <includes>**/*LICENSE*,**/*NOTICE*,**/COPYING*,**/license*.txt,**/about.html</includes>
+                    <excludes>**/*.class</excludes>
+                    <silent>true</silent>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>license-texts</id>
+                  <goals>
+                    <goal>unpack</goal>
+                  </goals>
+                  <phase>prepare-package</phase>
+                  <configuration>
+                    <!-- it has the texts of the SPDX License List -->
+                    <artifactItems>
+                      <artifactItem>
+                        <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><version>9.0.5</version>
+                      </artifactItem>
+                    </artifactItems>
+                    <outputDirectory>${project.build.directory}</outputDirectory>
+                    <overWriteReleases>true</overWriteReleases>
+                    <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/CC0-1.0.txt,*/CDDL-1.1.txt,*/EPL-1.0.txt,*/EPL-2.0.txt,*/GPL-2.0-only.txt,*/LGPL-2.1-only.txt,*/LGPL-2.1-or-later.txt,*/LGPL-3.0-only.txt,*/MIT.txt,*/MIT-0.txt</includes>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <!-- An integration test that is asked for by name runs whatever its tags are. -->
       <id>named-tests</id>
       <activation>
@@ -486,7 +577,7 @@
       <!-- All tests, as long proofs: hundreds of killed processes instead of ten; some hours. -->
       <id>long</id>
       <properties>
-        <it.excluded.tags/>
+        <it.excluded.tags>docker,release</it.excluded.tags>
         <test.jvm.tuning/>
         <it.jvm.tuning/>
         <test.jvm.args>-Xmx2g -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200

@@ -51,6 +51,18 @@
       <artifactId>kafka-metadata</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- brought by the modules whose tests use TestPostgis -->
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers-postgresql</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- for the log of the shared Kafka -->
     <dependency>
       <groupId>ch.qos.logback</groupId>

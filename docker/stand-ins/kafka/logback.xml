@@ -3,5 +3,7 @@
     <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
         <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} - %msg%n</pattern></encoder>
     </appender>
+    <!-- KafkaContainer waits for a line of it -->
+    <logger name="org.apache.kafka.server.BrokerLifecycleManager" level="INFO"/>
     <root level="WARN"><appender-ref ref="CONSOLE"/></root>
 </configuration>

@@ -123,11 +123,12 @@ class DependencyRulesTest {
             .should()
             .haveRawParameterTypes(describe("more than six", types -> types.size() > 6));
 
-    /** The harness measures against SQL of its own, on a database of its own. */
+    /** The harness measures against SQL of its own, and tests set up their databases. */
     @ArchTest
     static final ArchRule onlyPostgisWorldAndItsHarnessSeeJdbc = noClasses()
             .that()
-            .resideOutsideOfPackages("io.hereabouts.resolver.world.postgis..", "io.hereabouts.perf..")
+            .resideOutsideOfPackages(
+                    "io.hereabouts.resolver.world.postgis..", "io.hereabouts.perf..", "io.hereabouts.testkit.postgis..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..", "com.zaxxer..", "org.flywaydb..");

@@ -42,7 +42,7 @@ public final class PrivateCluster implements AutoCloseable {
     /**
      * Makes one and starts it.
      *
-     * @throws PostgisMissingException if PostgreSQL is not installed or does not start
+     * @throws PostgisMissingException if PostgreSQL or PostGIS is not installed, or the server does not start
      */
     public static PrivateCluster start() throws PostgisMissingException {
         Path bin = binaries();
@@ -71,6 +71,12 @@ public final class PrivateCluster implements AutoCloseable {
                     "-N");
             PrivateCluster cluster = new PrivateCluster(root, bin, folder, startServer(root, bin, folder));
             Runtime.getRuntime().addShutdownHook(cluster.atEnd);
+            try {
+                cluster.login().requirePostgis();
+            } catch (PostgisMissingException e) {
+                cluster.close();
+                throw e;
+            }
             return cluster;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -96,8 +102,8 @@ public final class PrivateCluster implements AutoCloseable {
 
     /** A new database with the extension {@code postgis}; its JDBC URL without user and password. */
     public String newDatabase(String name) {
-        psql().run("postgres", "CREATE DATABASE " + name);
-        psql().run(name, "CREATE EXTENSION postgis");
+        login().run("postgres", "CREATE DATABASE " + name);
+        login().run(name, "CREATE EXTENSION postgis");
         return "jdbc:postgresql://127.0.0.1:" + port + "/" + name;
     }
 
@@ -106,8 +112,8 @@ public final class PrivateCluster implements AutoCloseable {
         return OWNER;
     }
 
-    Psql psql() {
-        return new Psql(bin.resolve("psql").toString(), "127.0.0.1", port, OWNER, "");
+    PostgisLogin login() {
+        return new PostgisLogin("127.0.0.1", port, OWNER, "");
     }
 
     @Override
@@ -158,15 +164,6 @@ public final class PrivateCluster implements AutoCloseable {
                 "-o",
                 "-p " + port + " -k " + folder + " -c listen_addresses=127.0.0.1 -c max_connections=300 -c fsync=off"
                         + " -c synchronous_commit=off -c full_page_writes=off -c shared_buffers=" + SHARED_BUFFERS);
-    }
-
-    /** The binary where there is one: Debian's {@code psql} on the PATH is a Perl script that starts seven times slower. */
-    static String psqlCommand() {
-        try {
-            return binaries().resolve("psql").toString();
-        } catch (PostgisMissingException e) {
-            return "psql";
-        }
     }
 
     private static Path binaries() throws PostgisMissingException {

@@ -137,7 +137,7 @@ final class ForeignEntitiesIT {
         assertThat(world.scan(entity -> fail("there is %s", entity))).isEqualTo(before + 2);
     }
 
-    /** In this process: {@code psql} would take longer to start than all the rest. */
+    /** Unlike {@code database.sql}, it does not repeat the statement in its exception. */
     private static void write(String statement) throws SQLException {
         try (Connection other = DriverManager.getConnection(database.url(), database.user(), database.password());
                 Statement sql = other.createStatement()) {

@@ -69,7 +69,7 @@ final class RealDescriptorsIT {
         List<EntityId> expected = berlin.bySql(resource(question + ".sql"));
         long candidates = berlin.candidates(descriptor);
         System.out.printf(
-                "%s: SQL finds %d of %d candidates in %d ms, psql included%n",
+                "%s: SQL finds %d of %d candidates in %d ms%n",
                 question, expected.size(), candidates, (System.nanoTime() - begin) / 1_000_000);
 
         assertThat(expected).hasSize(entities);
