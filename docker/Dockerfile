@@ -4,23 +4,23 @@
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /src
 COPY . .
-RUN mvn -B -q -Dmaven.test.skip=true -Dspotless.check.skip=true package \
-    && mkdir /extension && cd /extension && jar xf /src/mqtt-bridge/target/hereabouts-hivemq-extension.zip
+RUN mvn -B -q -T 2 -Dquick -Pextension package \
+    && mkdir /extension && cd /extension && jar xf /src/mqtt-bridge/target/quick/hereabouts-hivemq-extension.zip
 
 FROM eclipse-temurin:17-jre AS hereabouts
 RUN groupadd --system --gid 10001 hereabouts \
     && useradd --system --uid 10001 --gid 10001 --home-dir /var/lib/hereabouts --create-home hereabouts
-COPY hereabouts docker/health /opt/hereabouts/
-COPY --from=build /src/cli/target/hereabouts/lib /opt/hereabouts/cli/target/quick/hereabouts/lib
+COPY --from=build /src/cli/target/quick/hereabouts /opt/hereabouts
+COPY docker/health /opt/hereabouts/
 # the first run writes the archive for class data sharing
-RUN /opt/hereabouts/hereabouts --version
+RUN /opt/hereabouts/bin/hereabouts --version
 USER hereabouts
 WORKDIR /var/lib/hereabouts
 # Java prints in the encoding of the locale
 ENV HEREABOUTS_HTTP_HOST=0.0.0.0 LANG=C.UTF-8
 EXPOSE 8080 9400
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["/opt/hereabouts/health"]
-ENTRYPOINT ["/opt/hereabouts/hereabouts"]
+ENTRYPOINT ["/opt/hereabouts/bin/hereabouts"]
 
 FROM hivemq/hivemq-ce:2025.5 AS edge
 COPY --from=build /extension/hereabouts /opt/hivemq/extensions/hereabouts

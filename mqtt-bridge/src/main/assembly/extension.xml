@@ -27,4 +27,11 @@
       <source>${maven.multiModuleProjectDirectory}/LICENSE</source>
     </file>
   </files>
+  <fileSets>
+    <fileSet>
+      <!-- with -Prelease -->
+      <directory>${project.build.directory}/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+    </fileSet>
+  </fileSets>
 </assembly>

@@ -18,7 +18,6 @@ import io.hereabouts.cli.run.DemoCommand;
 import io.hereabouts.cli.run.UpCommand;
 import io.hereabouts.cli.world.ResolveCommand;
 import io.hereabouts.cli.world.WorldCommand;
-import io.hereabouts.perf.PerfCommand;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +33,7 @@ import picocli.CommandLine.ParameterException;
         name = "hereabouts",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
+        modelTransformer = OptionalPerfCommand.class,
         description = "Spatially aware publish/subscribe for MQTT 5 on Kafka.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
@@ -56,7 +56,6 @@ import picocli.CommandLine.ParameterException;
             WorldCommand.class,
             ResolveCommand.class,
             ReplayCommand.class,
-            PerfCommand.class,
         })
 public final class Hereabouts {
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The JVM options of the {@code hereabouts} script. It has no jars here: the JVM prints its flags, and ends. */
+/** The scripts. {@code hereabouts} has no classes here: the JVM prints its flags, and ends. */
 class ScriptIT {
 
     private static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
@@ -27,8 +27,10 @@ class ScriptIT {
 
     @BeforeEach
     void install() throws IOException {
-        Files.copy(Path.of("..", "hereabouts"), home.resolve("hereabouts"));
-        Files.createDirectories(home.resolve("cli/target/quick/hereabouts/lib"));
+        Files.copy(
+                Path.of("..", "hereabouts"),
+                Files.createDirectory(home.resolve("bin")).resolve("hereabouts"));
+        Files.createDirectories(home.resolve("lib/perf"));
     }
 
     @Test
@@ -56,6 +58,34 @@ class ScriptIT {
                 .contains(PARALLEL);
     }
 
+    @Test
+    void shouldKeepTheBenchmarksOffTheClassPathOfServers() throws IOException {
+        String jmh =
+                Files.createFile(home.resolve("lib/perf/jmh.jar")).toRealPath().toString();
+
+        assertThat(flags("-XshowSettings:properties", "perf", "smoke")).contains(jmh);
+        assertThat(flags("-XshowSettings:properties", "edge", "--config", "perf"))
+                .doesNotContain(jmh);
+    }
+
+    @Test
+    void shouldSayInOneLineWhatVerifyNeedsBesidesJavaAndMaven() throws Exception {
+        Files.copy(Path.of("..", "verify"), home.resolve("verify"));
+        ShellCommand.run(
+                "ln -s $(type -P bash dirname readlink) bin && cd bin && ln -s bash java && ln -s bash mvn",
+                home,
+                Map.of());
+
+        try (ShellCommand run = new ShellCommand(
+                "bash verify", home, Map.of("PATH", home.resolve("bin").toString()))) {
+            assertThat(run.awaitExit()).isOne();
+            assertThat(run.output())
+                    .hasLineCount(1)
+                    .contains("apt-get install", " npm", " gdal-bin", " mosquitto-clients", " chromium-driver")
+                    .doesNotContain("maven", "jdk");
+        }
+    }
+
     /** The script hides a failure of it, and goes on without an archive. */
     @Test
     void shouldCompleteTheTrainingRunWithoutServers() throws InterruptedException {
@@ -67,7 +97,7 @@ class ScriptIT {
 
     private List<String> flags(String options, String... arguments) {
         List<String> command =
-                new ArrayList<>(List.of("bash", home.resolve("hereabouts").toString()));
+                new ArrayList<>(List.of("bash", home.resolve("bin/hereabouts").toString()));
         command.addAll(List.of(arguments));
         Map<String, String> environment = Map.of(
                 "JAVA_HOME",
