@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release")
 class ReleaseIT {
 
-    private static final String VERSION = Objects.requireNonNull(
-            Hereabouts.class.getPackage().getImplementationVersion(), "the test needs the jar: run it with Maven");
+    private static final String VERSION =
+            Objects.requireNonNull(System.getProperty("hereabouts.release"), "the test needs -Prelease");
 
     @TempDir
     static Path directory;
@@ -37,7 +37,6 @@ class ReleaseIT {
     @BeforeAll
     static void install() throws Exception {
         Path archive = Path.of("target", "hereabouts-" + VERSION + ".tar.gz").toAbsolutePath();
-        assertThat(archive).as("built with -Prelease").exists();
         home = directory.resolve("with space").resolve("hereabouts-" + VERSION);
         ShellCommand.run(
                 """
