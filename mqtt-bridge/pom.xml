@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.hereabouts</groupId>
     <artifactId>hereabouts-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
   <artifactId>hereabouts-mqtt-bridge</artifactId>
   <name>Hereabouts: mqtt-bridge</name>
@@ -204,6 +204,15 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
         </plugins>
       </build>
     </profile>
