@@ -168,7 +168,9 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
     private void queueCopies(List<Subscription> named, PublishPacket publish) {
         named.stream()
                 .collect(Collectors.toMap(
-                        each -> each.name().orElseThrow(), each -> each.options().qos(), Math::max))
+                        each -> each.name().orElseThrow(),
+                        each -> each.options().qos(),
+                        Math::max))
                 .forEach((prefix, qos) -> broker.queueCopy(
                         client,
                         publish,

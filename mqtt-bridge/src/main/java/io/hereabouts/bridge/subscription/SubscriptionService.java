@@ -169,14 +169,10 @@ public final class SubscriptionService {
         PendingFilter filter = new PendingFilter(verdict, Optional.of(stored -> finish(pending, stored)));
         return verdict.thenCompose(decided -> {
             CompletableFuture<Verdict> done = new CompletableFuture<>();
-            acknowledge(
-                    served.client(),
-                    List.of(filter),
-                    index -> served.equals(table().get(served.key())),
-                    () -> {
-                        sessions.replaced(served);
-                        done.complete(decided);
-                    });
+            acknowledge(served.client(), List.of(filter), index -> served.equals(table().get(served.key())), () -> {
+                sessions.replaced(served);
+                done.complete(decided);
+            });
             return done;
         });
     }
