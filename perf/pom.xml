@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.hereabouts</groupId>
     <artifactId>hereabouts-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>hereabouts-perf</artifactId>
   <name>Hereabouts: perf</name>
@@ -76,6 +76,11 @@
     <dependency>
       <groupId>org.knowm.xchart</groupId>
       <artifactId>xchart</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers-postgresql</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

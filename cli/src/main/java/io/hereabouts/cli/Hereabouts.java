@@ -18,13 +18,13 @@ import io.hereabouts.cli.run.DemoCommand;
 import io.hereabouts.cli.run.UpCommand;
 import io.hereabouts.cli.world.ResolveCommand;
 import io.hereabouts.cli.world.WorldCommand;
-import io.hereabouts.perf.PerfCommand;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
@@ -32,10 +32,8 @@ import picocli.CommandLine.ParameterException;
  */
 @Command(
         name = "hereabouts",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
+        modelTransformer = OptionalPerfCommand.class,
         description = "Spatially aware publish/subscribe for MQTT 5 on Kafka.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             DemoCommand.class,
             UpCommand.class,
@@ -56,7 +54,6 @@ import picocli.CommandLine.ParameterException;
             WorldCommand.class,
             ResolveCommand.class,
             ReplayCommand.class,
-            PerfCommand.class,
         })
 public final class Hereabouts {
 
@@ -72,10 +69,21 @@ public final class Hereabouts {
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new Hereabouts())
+        return withStandardOptions(new CommandLine(new Hereabouts()))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(Hereabouts::wrongUse)
                 .setExecutionExceptionHandler(Hereabouts::failed);
+    }
+
+    /** Adds {@code --help} and {@code --version}, except to MQTT clients: their {@code -h} is the host. */
+    private static CommandLine withStandardOptions(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec().versionProvider(new Version());
+        if (spec.findOption("--help") == null) {
+            spec.mixinStandardHelpOptions(true);
+        }
+        spec.usageMessage().synopsisSubcommandLabel("COMMAND");
+        command.getSubcommands().values().forEach(Hereabouts::withStandardOptions);
+        return command;
     }
 
     private static int wrongUse(ParameterException e, String[] args) {

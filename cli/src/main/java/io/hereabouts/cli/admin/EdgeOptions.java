@@ -13,7 +13,6 @@ import io.hereabouts.schemas.ops.HttpStatusException;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.StackSettings;
 import java.util.List;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,15 +50,6 @@ final class EdgeOptions {
             log.readToEnd();
             return new Edges(
                     Edges.leased(log.registry(), settings.router().edgeTimeout()), credentials.authorization());
-        }
-    }
-
-    /** Runs a command's requests, and fails it with what an edge refuses. */
-    int ask(ToIntFunction<Edges> command) throws InputException, InvalidSettingsException, FailedException {
-        try {
-            return command.applyAsInt(find());
-        } catch (HttpStatusException e) {
-            throw new FailedException(advised(e));
         }
     }
 

@@ -1,17 +1,19 @@
 package io.hereabouts.cli.run;
 
 import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.console.ConsoleConfig;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.ShutdownHook;
 import io.hereabouts.launcher.StartException;
 import io.hereabouts.launcher.Wiring;
+import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
-import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,7 +30,6 @@ import picocli.CommandLine.Spec;
 /** {@code up}: the embedded stack until Ctrl-C. */
 @Command(
         name = "up",
-        mixinStandardHelpOptions = true,
         description = "Runs Kafka, resolver, router, an edge and the console in this process, until Ctrl-C.")
 public final class UpCommand implements Callable<Integer> {
 
@@ -62,21 +64,24 @@ public final class UpCommand implements Callable<Integer> {
             out.flush();
             end.await();
             health.stopping();
-            for (Counter counter :
-                    endpoint.metrics().find("hereabouts.edge.dropped").counters()) {
-                if (counter.count() > 0) {
-                    out.printf(
-                            "dropped %.0f at QoS %s: %s%n",
-                            counter.count(),
-                            counter.getId().getTag("qos"),
-                            counter.getId().getTag("reason"));
-                }
-            }
+            drops(endpoint.metrics()).forEach(out::println);
             return 0;
         } catch (StartException | IOException e) {
             throw new FailedException(String.valueOf(e.getMessage()));
         } finally {
             shutdown.complete();
         }
+    }
+
+    /** A line for each reason and QoS that the edge has counted drops for. */
+    static List<String> drops(MeterRegistry metrics) {
+        return Stream.of(DropReason.values())
+                .flatMap(reason ->
+                        metrics.find("hereabouts.edge.dropped").tag("reason", reason.tag()).counters().stream()
+                                .filter(counter -> counter.count() > 0)
+                                .map(counter -> "dropped " + Plural.of((long) counter.count(), "message", "messages")
+                                        + " at QoS " + counter.getId().getTag("qos") + ": " + reason.meaning()))
+                .sorted()
+                .toList();
     }
 }

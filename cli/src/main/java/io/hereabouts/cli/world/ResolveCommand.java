@@ -37,10 +37,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code resolve}: what a descriptor means, without subscribing. */
-@Command(
-        name = "resolve",
-        mixinStandardHelpOptions = true,
-        description = "Prints which entities a neighborhood descriptor means, stage by stage. Nothing is registered.")
+@Command(name = "resolve", description = "Prints the entities of a neighborhood, stage by stage, without subscribing.")
 public final class ResolveCommand implements Callable<Integer> {
 
     @Mixin
@@ -48,10 +45,6 @@ public final class ResolveCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "FILE", description = "descriptor, JSON; - for standard input")
     private Path file = Path.of("-");
-
-    @Option(names = "--dry-run", description = "what this command does anyway")
-    @SuppressWarnings("UnusedVariable")
-    private boolean dryRun;
 
     @Option(names = "--json", description = "print JSON")
     private boolean json;

@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.ops.DaemonThreads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +53,7 @@ final class Cuts implements AutoCloseable {
                 1,
                 TimeUnit.MINUTES,
                 new ArrayBlockingQueue<>(1),
-                task -> EdgeLoop.daemon(task, runtime.clientId("cuts")),
+                DaemonThreads.named(runtime.clientId("cuts")),
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 

@@ -5,6 +5,7 @@ import io.hereabouts.bridge.config.WatchedFile;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.ops.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,11 +32,8 @@ public final class AccessControl implements AutoCloseable {
     private final WatchedFile<Policy> file;
     private final AuthenticationExecutor executor = new AuthenticationExecutor();
     private final LoginRateLimiter failures = new LoginRateLimiter();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "hereabouts-access-timer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-access-timer"));
     private final InstantSource clock;
 
     private AccessControl(

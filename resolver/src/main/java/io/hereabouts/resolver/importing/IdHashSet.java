@@ -1,9 +1,9 @@
 package io.hereabouts.resolver.importing;
 
+import io.hereabouts.model.text.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * A set of ids, to find duplicates, in 16 to 32 bytes for each, however long it is. Only 64 bits of its SHA-256 are
@@ -11,19 +11,11 @@ import java.security.NoSuchAlgorithmException;
  */
 final class IdHashSet {
 
-    private final MessageDigest sha256;
+    private final MessageDigest sha256 = Sha256.newDigest();
     /** Open addressing, at most half full; 0 is an empty place. */
     private long[] slots = new long[1024];
 
     private int size;
-
-    IdHashSet() {
-        try {
-            sha256 = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
-    }
 
     /** False if the id was there before. */
     boolean add(String id) {
