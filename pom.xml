@@ -24,6 +24,7 @@
     <module>resolver</module>
     <module>streams-router</module>
     <module>replay</module>
+    <module>connect</module>
     <module>overlay</module>
     <module>field</module>
     <module>console</module>
@@ -110,6 +111,7 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-streams-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-mqtt-bridge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-replay</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-connect</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-overlay</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-field</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-console</artifactId><version>${project.version}</version></dependency>

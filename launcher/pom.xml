@@ -35,7 +35,7 @@
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-replay</artifactId>
+      <artifactId>hereabouts-connect</artifactId>
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>

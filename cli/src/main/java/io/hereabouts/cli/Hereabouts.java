@@ -12,6 +12,8 @@ import io.hereabouts.cli.client.PubCommand;
 import io.hereabouts.cli.client.SubCommand;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
+import io.hereabouts.cli.connect.SinkCommand;
+import io.hereabouts.cli.connect.SourceCommand;
 import io.hereabouts.cli.replay.ReplayCommand;
 import io.hereabouts.cli.run.ComponentCommand;
 import io.hereabouts.cli.run.DemoCommand;
@@ -54,6 +56,8 @@ import picocli.CommandLine.ParameterException;
             WorldCommand.class,
             ResolveCommand.class,
             ReplayCommand.class,
+            SinkCommand.class,
+            SourceCommand.class,
         })
 public final class Hereabouts {
 

@@ -25,6 +25,7 @@ class DependencyRulesTest {
         "io.hereabouts.router..",
         "io.hereabouts.bridge..",
         "io.hereabouts.replay..",
+        "io.hereabouts.connect..",
         "io.hereabouts.field..",
         "io.hereabouts.console.."
     };

@@ -3,6 +3,8 @@ package io.hereabouts.launcher;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
+import io.hereabouts.connect.Connector;
+import io.hereabouts.connect.ConnectorConfig;
 import io.hereabouts.console.Console;
 import io.hereabouts.console.ConsoleConfig;
 import io.hereabouts.field.FieldConfig;
@@ -13,6 +15,7 @@ import io.hereabouts.router.Routers;
 import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicWait;
 import io.hereabouts.schemas.ops.Dependency;
+import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.OutageLog;
 import io.hereabouts.schemas.ops.ProcessHealth;
@@ -33,6 +36,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -55,8 +59,14 @@ public final class Component implements AutoCloseable {
     }
 
     private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration READY_POLL = Duration.ofMillis(50);
 
-    private final Kind kind;
+    /** Starts the parts of a component, once its endpoint answers. */
+    private interface Parts {
+        void start(Component component) throws Exception;
+    }
+
+    private final String name;
     private final StackSettings settings;
     private final Consumer<String> waits;
     private final Started started = new Started();
@@ -66,42 +76,25 @@ public final class Component implements AutoCloseable {
     private final CompletableFuture<String> end = new CompletableFuture<>();
     private Map<MqttListener, Integer> mqttPorts = Map.of();
     private Optional<URI> consoleUrl = Optional.empty();
+    private Optional<String> summary = Optional.empty();
 
-    private Component(Kind kind, StackSettings settings, Consumer<String> waits)
-            throws StartException, InvalidSettingsException, InterruptedException {
-        this.kind = kind;
+    /** @param checks the names of its health checks, its own last */
+    private Component(List<String> checks, StackSettings settings, Consumer<String> waits, Parts parts)
+            throws StartException, InterruptedException {
+        this.name = checks.get(checks.size() - 1);
         this.settings = settings;
         this.waits = waits;
-        Wiring wiring = Wiring.of(settings);
-        boolean isField = kind == Kind.EDGE && settings.edge().mode() == StackSettings.Mode.FIELD;
-        FieldConfig field = isField ? FieldConfig.of(settings) : null;
-        if (kind == Kind.EDGE && !isField) {
-            FieldConfig.requireUnused(settings);
-        }
-        if (kind == Kind.CONSOLE) {
-            ConsoleConfig.of(settings, wiring.kafka(), Map.of());
-        }
-        this.health = new ProcessHealth(
-                kind == Kind.RESOLVER || kind == Kind.CONSOLE
-                        ? List.of(WorldSource.NAME, kind.toString())
-                        : List.of(kind.toString()));
+        this.health = new ProcessHealth(checks);
         try {
-            if (kind == Kind.EDGE) {
-                Listeners.of(settings.mqtt()).requireFree();
-            }
             this.endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
-            if (field == null) {
-                startOnKafka(wiring);
-            } else {
-                fieldEdge(field);
-            }
+            parts.start(this);
             started.add(new OutageLog(dependencies, health));
         } catch (InterruptedException e) {
             close();
             throw e;
         } catch (Exception e) {
             close();
-            throw new StartException(kind.toString(), e);
+            throw new StartException(name, e);
         }
     }
 
@@ -113,7 +106,39 @@ public final class Component implements AutoCloseable {
      */
     public static Component start(Kind kind, StackSettings settings, Consumer<String> waits)
             throws StartException, InvalidSettingsException, InterruptedException {
-        return new Component(kind, settings, waits);
+        Wiring wiring = Wiring.of(settings);
+        boolean isField = kind == Kind.EDGE && settings.edge().mode() == StackSettings.Mode.FIELD;
+        FieldConfig field = isField ? FieldConfig.of(settings) : null;
+        if (kind == Kind.EDGE && !isField) {
+            FieldConfig.requireUnused(settings);
+        }
+        if (kind == Kind.CONSOLE) {
+            ConsoleConfig.of(settings, wiring.kafka(), Map.of());
+        }
+        if (kind == Kind.EDGE) {
+            try {
+                Listeners.of(settings.mqtt()).requireFree();
+            } catch (IllegalStateException | IllegalArgumentException e) {
+                throw new StartException(kind.toString(), e);
+            }
+        }
+        List<String> checks = kind == Kind.RESOLVER || kind == Kind.CONSOLE
+                ? List.of(WorldSource.NAME, kind.toString())
+                : List.of(kind.toString());
+        return new Component(checks, settings, waits, component -> {
+            if (field == null) {
+                component.startOnKafka(kind, wiring);
+            } else {
+                component.fieldEdge(field);
+            }
+        });
+    }
+
+    /** The same for a sink or a source. */
+    public static Component start(ConnectorConfig config, StackSettings settings, Consumer<String> waits)
+            throws StartException, InvalidSettingsException, InterruptedException {
+        Wiring wiring = Wiring.of(settings);
+        return new Component(List.of(config.kind()), settings, waits, component -> component.connector(config, wiring));
     }
 
     /** The port on which MQTT clients connect to an edge, its first one. */
@@ -136,6 +161,11 @@ public final class Component implements AutoCloseable {
         return consoleUrl;
     }
 
+    /** What it connects, if it is a sink or a source. */
+    public Optional<String> summary() {
+        return summary;
+    }
+
     /** The port for metrics and health. */
     public int httpPort() {
         return endpoint.port();
@@ -148,30 +178,67 @@ public final class Component implements AutoCloseable {
         started.close();
     }
 
-    private void startOnKafka(Wiring wiring) throws Exception {
-        TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
-        health.starting(kind.toString(), "is starting");
+    private void startOnKafka(Kind kind, Wiring wiring) throws Exception {
+        awaitKafka(wiring);
         switch (kind) {
             case ROUTER -> router(wiring);
             case RESOLVER -> resolver(wiring);
             case EDGE -> edge(wiring);
             case CONSOLE -> console(wiring);
         }
+        pingKafka(wiring);
+    }
+
+    private void awaitKafka(Wiring wiring) throws InterruptedException, TimeoutException {
+        TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
+        health.starting(name, "is starting");
+    }
+
+    private void pingKafka(Wiring wiring) {
         dependencies.add(
                 started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages")).dependency());
+    }
+
+    private void connector(ConnectorConfig config, Wiring wiring) throws Exception {
+        awaitKafka(wiring);
+        Connector connector = started.add(config.launch(settings, endpoint.metrics()));
+        health.watch(name, connector);
+        awaitReady(connector);
+        summary = Optional.of(connector.summary());
+        dependencies.addAll(connector.dependencies());
+        pingKafka(wiring);
+        var unused = connector.end().thenAccept(end::complete);
+    }
+
+    /** What is over within a second is not worth a line. */
+    private void awaitReady(HealthCheck check) throws InterruptedException {
+        long begin = System.nanoTime();
+        List<String> said = List.of();
+        for (List<String> reasons = check.notReady(); !reasons.isEmpty(); reasons = check.notReady()) {
+            Duration waited = Duration.ofNanos(System.nanoTime() - begin);
+            if (check.dead().isPresent() || waited.compareTo(startTimeout()) > 0) {
+                throw new IllegalStateException(
+                        check.dead().orElse(String.join("; ", reasons) + "; waited " + waited.toSeconds() + " s"));
+            }
+            if (waited.compareTo(RETRY) > 0 && !reasons.equals(said)) {
+                reasons.forEach(waits);
+                said = reasons;
+            }
+            TimeUnit.MILLISECONDS.sleep(READY_POLL.toMillis());
+        }
     }
 
     /** It waits for nothing, and logs the outages of its uplink itself. */
     private void fieldEdge(FieldConfig config) throws InterruptedException {
         FieldEdge edge = started.add(FieldEdge.launch(config, endpoint.metrics(), Clock.systemUTC()));
-        health.watch(kind.toString(), edge);
+        health.watch(name, edge);
         edge.serve(endpoint);
         mqttPorts = edge.ports();
     }
 
     private void router(Wiring wiring) throws Exception {
         Routers router = started.add(Routers.launch(wiring.router(), endpoint.metrics()));
-        health.watch(kind.toString(), router);
+        health.watch(name, router);
         router.awaitRunning(startTimeout());
     }
 
@@ -184,14 +251,14 @@ public final class Component implements AutoCloseable {
 
     private void console(Wiring wiring) throws Exception {
         Console console = started.add(watchedWorld(wiring).launchConsole(wiring, Map.of(), endpoint.metrics()));
-        health.watch(kind.toString(), console);
+        health.watch(name, console);
         consoleUrl = Optional.of(console.url());
     }
 
     private void resolver(Wiring wiring) throws Exception {
         WorldSource world = watchedWorld(wiring);
         Resolver resolver = started.add(world.launchResolver(wiring.resolver(), endpoint.metrics()));
-        health.watch(kind.toString(), resolver);
+        health.watch(name, resolver);
         if (!resolver.awaitReady(startTimeout())) {
             throw new IllegalStateException(resolver.dead()
                     .orElse("its group gave it no partitions within "
@@ -201,7 +268,7 @@ public final class Component implements AutoCloseable {
 
     private void edge(Wiring wiring) throws Exception {
         Edge edge = started.add(Edge.launch(wiring.edge(EdgeConfig.id(settings, settings.data())), endpoint.metrics()));
-        health.watch(kind.toString(), edge);
+        health.watch(name, edge);
         edge.serve(endpoint);
         mqttPorts = edge.ports();
         var unused = edge.end().thenAccept(end::complete);
@@ -230,7 +297,7 @@ public final class Component implements AutoCloseable {
     }
 
     private void waitsFor(String waitingFor) {
-        health.starting(kind.toString(), waitingFor);
+        health.starting(name, waitingFor);
         waits.accept(waitingFor);
     }
 

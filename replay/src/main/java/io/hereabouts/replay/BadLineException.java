@@ -2,8 +2,8 @@ package io.hereabouts.replay;
 
 import java.util.Locale;
 
-/** A line that does not become a publication. */
-final class BadLineException extends Exception {
+/** A line, or a Kafka record, that does not become a publication. */
+public final class BadLineException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
@@ -12,6 +12,11 @@ final class BadLineException extends Exception {
     BadLineException(Kind kind, String reason) {
         super(reason, null, false, false);
         this.kind = kind;
+    }
+
+    /** What is wrong, in one word such as {@code json} or {@code time}. */
+    public String reason() {
+        return kind.tag();
     }
 
     Kind kind() {

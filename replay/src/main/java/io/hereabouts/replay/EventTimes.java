@@ -36,6 +36,9 @@ public final class EventTimes {
     /** Format: milliseconds since 1970-01-01T00:00Z. */
     static final String EPOCH_MILLIS = "epoch-millis";
 
+    /** Format: microseconds since 1970-01-01T00:00Z, as Avro's {@code timestamp-micros}. */
+    static final String EPOCH_MICROS = "epoch-micros";
+
     /** Format: ISO 8601 such as {@code 2024-03-01T05:00:00}, as {@link IsoTimes} reads it. */
     static final String ISO = "iso";
 
@@ -68,7 +71,7 @@ public final class EventTimes {
     }
 
     static boolean needsZone(String format) {
-        return !format.equals(EPOCH_SECONDS) && !format.equals(EPOCH_MILLIS);
+        return !List.of(EPOCH_SECONDS, EPOCH_MILLIS, EPOCH_MICROS).contains(format);
     }
 
     /**
@@ -118,6 +121,9 @@ public final class EventTimes {
         try {
             if (format.equals(EPOCH_MILLIS)) {
                 return new EventTime(inRange(Long.parseLong(text)), null);
+            }
+            if (format.equals(EPOCH_MICROS)) {
+                return new EventTime(inRange(Math.floorDiv(Long.parseLong(text), 1_000)), null);
             }
             if (format.equals(EPOCH_SECONDS)) {
                 return new EventTime(inRange(seconds(text)), null);

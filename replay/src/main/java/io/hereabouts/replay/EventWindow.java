@@ -56,7 +56,7 @@ public record EventWindow(long from, long to) {
         ZoneId zone = mapping.time()
                 .localZone()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "'" + time + "' has no offset, and the mapping no time zone; write " + time + "Z for UTC"));
+                        "'" + time + "' has no offset, and the mapping no time zone; write " + local + "Z for UTC"));
         List<ZoneOffset> offsets = zone.getRules().getValidOffsets(local);
         if (offsets.size() != 1) {
             throw new IllegalArgumentException("'" + time + "' "

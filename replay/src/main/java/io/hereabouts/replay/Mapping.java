@@ -1,6 +1,10 @@
 package io.hereabouts.replay;
 
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Template;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.replay.BadLineException.Kind;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +16,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the rows of files become publications: which entity, which topic name, when, and with what payload. Read from
+ * How the rows of files, or Kafka records, become publications: which entity, which topic name, when, and with what payload. Read from
  * JSON, see {@code docs/guides/replay.md}. Immutable.
  *
  * @param format of the lines, null to go by the extension of each file
@@ -44,7 +48,16 @@ public record Mapping(
      * @throws InvalidMappingException with everything that is wrong
      */
     public static Mapping parse(String json) throws InvalidMappingException {
-        return MappingReader.read(json);
+        return MappingReader.ofFiles(json);
+    }
+
+    /**
+     * Reads a mapping for a {@link RecordMapper}. The time defaults to a record's timestamp, the payload to its value.
+     *
+     * @throws InvalidMappingException with everything that is wrong
+     */
+    public static Mapping parseForRecords(String json) throws InvalidMappingException {
+        return MappingReader.ofRecords(json);
     }
 
     /** The mapping for GPX files that makes each track an entity. */
@@ -55,6 +68,37 @@ public record Mapping(
     /** Reads a mapping from a file of UTF-8 JSON. */
     public static Mapping load(Path file) throws IOException, InvalidMappingException {
         return parse(Files.readString(file));
+    }
+
+    EntityId entityOf(Row row) throws BadLineException {
+        String id = entity.fill(row::text);
+        try {
+            return EntityId.of(id);
+        } catch (IllegalArgumentException e) {
+            throw new BadLineException(Kind.ENTITY, String.valueOf(e.getMessage()));
+        }
+    }
+
+    TopicName topicOf(Row row) throws BadLineException {
+        String text = topic.fill(row::text);
+        TopicName name;
+        try {
+            name = TopicName.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new BadLineException(Kind.TOPIC, String.valueOf(e.getMessage()));
+        }
+        if (name.isReserved()) {
+            throw new BadLineException(Kind.TOPIC, "topic name '" + name + "' begins with $");
+        }
+        if (text.startsWith(TopicName.NAMED)) {
+            throw new BadLineException(Kind.TOPIC, "topic name '" + name + "' begins with " + TopicName.NAMED);
+        }
+        return name;
+    }
+
+    @Nullable
+    Location locationOf(Row row) throws BadLineException {
+        return location == null ? null : location.of(row);
     }
 
     /** What the lines of a file are. */

@@ -58,26 +58,54 @@ final class MappingReader {
              "location": {"lon": "lon", "lat": "lat"},
              "payload": {"columns": ["lat", "lon", "ele"], "time": "time"}}""";
 
+    private static final String RECORD_TIME =
+            """
+            {"time": {"columns": ["kafka.timestamp"], "format": "epoch-millis"}}""";
+
+    private static final String RECORD_PAYLOAD =
+            """
+            {"payload": {"template": "{kafka.value}"}, "contentType": "application/json"}""";
+
     private final List<String> problems = new ArrayList<>();
 
     private MappingReader() {}
 
-    static Mapping read(String text) throws InvalidMappingException {
-        JsonNode root;
+    static Mapping ofFiles(String text) throws InvalidMappingException {
+        JsonNode root = tree(text);
+        return new MappingReader()
+                .checked(root.path("format").asText().equals("gpx") ? over(GPX_DEFAULTS, root) : root);
+    }
+
+    static Mapping ofRecords(String text) throws InvalidMappingException {
+        JsonNode root = tree(text);
+        MappingReader reader = new MappingReader();
+        if (root.has("fileName")) {
+            reader.problems.add("fileName: goes with files only");
+        }
+        if (!root.path("format").asText("ndjson").equals("ndjson")) {
+            reader.problems.add("format: expected none, since Kafka records are JSON or Avro");
+        }
+        JsonNode completed = over(RECORD_TIME, root);
+        return reader.checked(root.has("payload") ? completed : over(RECORD_PAYLOAD, completed));
+    }
+
+    private static JsonNode tree(String text) throws InvalidMappingException {
         try {
-            root = JSON.readTree(text);
-            if (root instanceof ObjectNode given
-                    && given.path("format").asText().equals("gpx")) {
-                root = JSON.readValue(GPX_DEFAULTS, ObjectNode.class).setAll(given);
-            }
+            return JSON.readTree(text);
         } catch (JsonProcessingException e) {
             throw new InvalidMappingException(List.of("malformed JSON at line "
                     + (e.getLocation() == null ? "?" : e.getLocation().getLineNr()) + ": " + e.getOriginalMessage()));
         }
-        MappingReader reader = new MappingReader();
-        Mapping mapping = reader.mapping(root);
-        if (mapping == null || !reader.problems.isEmpty()) {
-            throw new InvalidMappingException(reader.problems);
+    }
+
+    private static JsonNode over(String defaults, JsonNode root) throws InvalidMappingException {
+        return root instanceof ObjectNode given ? ((ObjectNode) tree(defaults)).setAll(given) : root;
+    }
+
+    private Mapping checked(JsonNode root) throws InvalidMappingException {
+        Mapping mapping = mapping(root);
+        if (mapping == null || !problems.isEmpty()) {
+            throw new InvalidMappingException(problems);
         }
         return mapping;
     }

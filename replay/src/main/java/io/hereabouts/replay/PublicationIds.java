@@ -4,7 +4,6 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -19,10 +18,11 @@ final class PublicationIds {
     private static final int BYTES = 16;
 
     private final MessageDigest sha256;
-    private final byte[] fileName;
+    private final byte[] origin;
 
-    PublicationIds(Path file) {
-        this.fileName = FileColumns.bareName(file).getBytes(StandardCharsets.UTF_8);
+    /** @param origin the bare name of a file, or a Kafka partition, whose offsets then are the line numbers */
+    PublicationIds(String origin) {
+        this.origin = origin.getBytes(StandardCharsets.UTF_8);
         try {
             this.sha256 = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -31,7 +31,7 @@ final class PublicationIds {
     }
 
     String of(long lineNumber, EntityId entity, TopicName topic, byte[] line) {
-        part(fileName);
+        part(origin);
         sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(0, lineNumber));
         part(entity.bytes());
         part(topic.value().getBytes(StandardCharsets.UTF_8));

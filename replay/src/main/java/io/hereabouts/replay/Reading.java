@@ -3,7 +3,13 @@ package io.hereabouts.replay;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,4 +38,24 @@ record Reading(
     static final Comparator<Reading> BY_TIME = Comparator.comparingLong(Reading::eventTime)
             .thenComparingInt(Reading::file)
             .thenComparingLong(Reading::line);
+
+    Publication publication(Mapping mapping, String publisher, List<UserProperty> properties) {
+        return new Publication(
+                topic.value(),
+                location == null ? null : new LonLat(location.lon(), location.lat(), 0f, /* shown= */ true, null),
+                null,
+                publicationId,
+                publisher,
+                "",
+                mapping.qos(),
+                false,
+                eventTime,
+                null,
+                1,
+                mapping.contentType(),
+                null,
+                null,
+                properties,
+                ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8)));
+    }
 }

@@ -1,13 +1,8 @@
 package io.hereabouts.replay;
 
-import io.hereabouts.model.geofence.Location;
 import io.hereabouts.replay.PublicationSink.SinkFailedException;
-import io.hereabouts.schemas.avro.LonLat;
-import io.hereabouts.schemas.avro.Publication;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,29 +132,8 @@ public final class Replay {
             if (wait > 0) {
                 clock.sleep(wait);
             }
-            sink.send(r.entity(), publication(r));
+            sink.send(r.entity(), r.publication(config.mapping(), PUBLISHER, List.of()));
             counters.sent(r.eventTime());
         }
-    }
-
-    private Publication publication(Reading r) {
-        Location location = r.location();
-        return new Publication(
-                r.topic().value(),
-                location == null ? null : new LonLat(location.lon(), location.lat(), 0f, /* shown= */ true, null),
-                null,
-                r.publicationId(),
-                PUBLISHER,
-                "",
-                config.mapping().qos(),
-                false,
-                r.eventTime(),
-                null,
-                1,
-                config.mapping().contentType(),
-                null,
-                null,
-                List.of(),
-                ByteBuffer.wrap(r.payload().getBytes(StandardCharsets.UTF_8)));
     }
 }

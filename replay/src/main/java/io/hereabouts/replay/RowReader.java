@@ -51,7 +51,7 @@ final class RowReader implements Readings {
                 .onMalformedInput(CodingErrorAction.REPORT)
                 .onUnmappableCharacter(CodingErrorAction.REPORT);
         this.ofName = mapping.fileColumns().of(file);
-        this.ids = new PublicationIds(file);
+        this.ids = new PublicationIds(FileColumns.bareName(file));
         this.parser = parser();
     }
 
@@ -143,46 +143,19 @@ final class RowReader implements Readings {
         if (!ofName.isEmpty()) {
             row = new RowOfFile(ofName, row);
         }
-        EntityId entity = entity(row);
+        EntityId entity = mapping.entityOf(row);
         EventTimes.EventTime time = mapping.time().of(row, entity, overlaps);
         if (!window.contains(time.millis())) {
             return null;
         }
-        TopicName topic = topic(row);
-        Location location =
-                mapping.location() == null ? null : mapping.location().of(row);
+        TopicName topic = mapping.topicOf(row);
+        Location location = mapping.locationOf(row);
         String payload = mapping.payload().of(row, time.millis());
         if (time.warning() != null) {
             listener.warning(file, lines.number(), time.warning());
         }
         String id = ids.of(lines.number(), entity, topic, line);
         return new Reading(time.millis(), index, lines.number(), entity, topic, id, payload, location);
-    }
-
-    private EntityId entity(Row row) throws BadLineException {
-        String id = mapping.entity().fill(row::text);
-        try {
-            return EntityId.of(id);
-        } catch (IllegalArgumentException e) {
-            throw new BadLineException(Kind.ENTITY, String.valueOf(e.getMessage()));
-        }
-    }
-
-    private TopicName topic(Row row) throws BadLineException {
-        String name = mapping.topic().fill(row::text);
-        TopicName topic;
-        try {
-            topic = TopicName.parse(name);
-        } catch (IllegalArgumentException e) {
-            throw new BadLineException(Kind.TOPIC, String.valueOf(e.getMessage()));
-        }
-        if (topic.isReserved()) {
-            throw new BadLineException(Kind.TOPIC, "topic name '" + topic + "' begins with $");
-        }
-        if (name.startsWith(TopicName.NAMED)) {
-            throw new BadLineException(Kind.TOPIC, "topic name '" + topic + "' begins with " + TopicName.NAMED);
-        }
-        return topic;
     }
 
     private String text(byte[] line) throws BadLineException {

@@ -24,9 +24,9 @@ final class PlaceOptions {
     @Option(
             names = "--geofence",
             paramLabel = "FENCE",
-            description = "where publishers (for sub) or subscribers (for pub) must be:"
+            description = "where publishers (for sub and sink) or subscribers (for pub) must be:"
                     + " WKT, GeoJSON, 'CIRCLE (lon lat, metres)', 'AROUND (metres)',"
-                    + " 'ENVELOPE (west, east, north, south)', for sub 'ENTITY (id)'; or a file with one")
+                    + " 'ENVELOPE (west, east, north, south)', for publishers 'ENTITY (id)'; or a file with one")
     private @Nullable String geofence;
 
     Optional<String> location() throws InputException {

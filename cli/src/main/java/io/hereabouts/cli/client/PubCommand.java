@@ -36,6 +36,9 @@ public final class PubCommand implements Callable<Integer> {
     private MqttOptions mqtt;
 
     @Mixin
+    private ClientOptions session;
+
+    @Mixin
     private PlaceOptions place;
 
     @Option(
@@ -94,7 +97,7 @@ public final class PubCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Mqtt5Publish template = template();
         AtomicReference<@Nullable Throwable> end = new AtomicReference<>();
-        Mqtt5BlockingClient client = mqtt.client()
+        Mqtt5BlockingClient client = session.identify(mqtt.client())
                 .addDisconnectedListener(context -> end.set(context.getCause()))
                 .buildBlocking();
         int keepAlive = mqtt.keepAlive();
@@ -175,7 +178,7 @@ public final class PubCommand implements Callable<Integer> {
             }
             return Mqtt5Publish.builder()
                     .topic(TopicName.parse(topic).value())
-                    .qos(mqtt.qos())
+                    .qos(session.qos())
                     .retain(retain)
                     .userProperties(properties.build())
                     .build();

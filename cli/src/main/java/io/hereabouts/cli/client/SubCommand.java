@@ -4,30 +4,20 @@ import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.exceptions.MqttSessionExpiredException;
 import com.hivemq.client.mqtt.lifecycle.MqttDisconnectSource;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserPropertiesBuilder;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.cli.common.Plural;
-import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.connect.Envelopes;
 import io.hereabouts.schemas.mqtt.MqttFailures;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.settings.DurationConverter;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -53,47 +43,10 @@ public final class SubCommand implements Callable<Integer> {
     private MqttOptions mqtt;
 
     @Mixin
-    private PlaceOptions place;
+    private ClientOptions session;
 
-    @Option(
-            names = {"-t", "--topic"},
-            required = true,
-            paramLabel = "FILTER",
-            description = "topic filter; repeatable")
-    private List<String> topics = List.of();
-
-    @Option(
-            names = "--neighborhood",
-            paramLabel = "FILE",
-            description = "neighborhood descriptor, JSON; - for standard input")
-    private @Nullable Path neighborhood;
-
-    @Option(names = "--neighborhood-id", paramLabel = "ID", description = "name of the neighborhood for this client")
-    private @Nullable String neighborhoodId;
-
-    @Option(
-            names = "--geofence-id",
-            paramLabel = "ID",
-            description = "name of the geofence, which each delivery carries")
-    private @Nullable String geofenceId;
-
-    @Option(names = "--content-filter", paramLabel = "CEL", description = "such as 'payload.speed > 50'")
-    private @Nullable String contentFilter;
-
-    @Option(
-            names = "--detect",
-            paramLabel = "EVENTS",
-            description = "only these events, separated by commas: enter, exit, inside, dwell, cross")
-    private @Nullable String detect;
-
-    @Option(names = "--dwell", paramLabel = "SECONDS", description = "time from enter to the event dwell")
-    private @Nullable String dwell;
-
-    @Option(
-            names = "--hysteresis",
-            paramLabel = "METRES",
-            description = "how far outside a fix must be to exit; default 20")
-    private @Nullable String hysteresis;
+    @Mixin
+    private SubscriptionOptions subscription;
 
     @Option(names = "-C", paramLabel = "COUNT", description = "stop after this many publications")
     private int count;
@@ -129,12 +82,12 @@ public final class SubCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         names = mqtt.names();
-        Mqtt5Connect connect = connect();
-        Mqtt5Subscribe subscribe = subscribe();
+        Mqtt5Connect connect = subscription.connect(mqtt, spec.commandLine().getErr());
+        Mqtt5Subscribe subscribe = subscription.subscribe(session.qos(), names);
         Duration limit = limit();
         CompletableFuture<Mqtt5AsyncClient> self = new CompletableFuture<>();
         AtomicBoolean once = new AtomicBoolean();
-        Mqtt5AsyncClient client = mqtt.client()
+        Mqtt5AsyncClient client = session.identify(mqtt.client())
                 .addConnectedListener(context -> {
                     once.set(true);
                     // each time, because it ends with the session, as the subscription does
@@ -158,22 +111,6 @@ public final class SubCommand implements Callable<Integer> {
                     .join();
             spec.commandLine().getOut().flush();
         }
-    }
-
-    private Mqtt5Connect connect() throws InputException {
-        Mqtt5UserPropertiesBuilder properties = Mqtt5UserProperties.builder();
-        if (place.lacksCenter()) {
-            spec.commandLine()
-                    .getErr()
-                    .println("hereabouts: AROUND matches nothing until the client has a location; see --location");
-        }
-        if (place.location().isPresent()) {
-            properties = properties.add(names.location(), place.location().get());
-        }
-        return Mqtt5Connect.builder()
-                .keepAlive(mqtt.keepAlive())
-                .userProperties(properties.build())
-                .build();
     }
 
     private void connect(Mqtt5AsyncClient client, Mqtt5Connect connect, Duration limit) throws Exception {
@@ -228,7 +165,8 @@ public final class SubCommand implements Callable<Integer> {
             if (count > 0 && received.get() >= count) {
                 return;
             }
-            out.println(json ? PublishFormat.json(publish, names) : PublishFormat.text(publish, verbose, names));
+            out.println(
+                    json ? Envelopes.json(Envelopes.of(publish, names)) : PublishFormat.text(publish, verbose, names));
             out.flush();
             if (received.incrementAndGet() == count) {
                 end.complete(0);
@@ -245,61 +183,5 @@ public final class SubCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new InputException("--for: " + e.getMessage());
         }
-    }
-
-    private Mqtt5Subscribe subscribe() throws InputException {
-        List<Mqtt5Subscription> subscriptions = new ArrayList<>();
-        for (String topic : topics) {
-            try {
-                subscriptions.add(Mqtt5Subscription.builder()
-                        .topicFilter(TopicFilter.parse(topic).value())
-                        .qos(mqtt.qos())
-                        .build());
-            } catch (IllegalArgumentException e) {
-                throw new InputException("-t " + topic + ": " + e.getMessage());
-            }
-        }
-        return Mqtt5Subscribe.builder()
-                .addSubscriptions(subscriptions)
-                .userProperties(properties())
-                .build();
-    }
-
-    private Mqtt5UserProperties properties() throws InputException {
-        Mqtt5UserPropertiesBuilder properties = Mqtt5UserProperties.builder();
-        if (neighborhood != null) {
-            try {
-                String text = neighborhood.toString().equals("-")
-                        ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
-                        : Files.readString(neighborhood);
-                properties = properties.add(names.neighborhood(), DescriptorParser.onOneLine(text));
-            } catch (IOException e) {
-                throw InputException.unreadable("--neighborhood " + neighborhood, e);
-            } catch (IllegalArgumentException e) {
-                throw new InputException("--neighborhood " + neighborhood + ": " + e.getMessage());
-            }
-        }
-        if (neighborhoodId != null) {
-            properties = properties.add(names.neighborhoodId(), neighborhoodId);
-        }
-        if (geofenceId != null) {
-            properties = properties.add(names.geofenceId(), geofenceId);
-        }
-        if (place.geofence().isPresent()) {
-            properties = properties.add(names.geofence(), place.geofence().get());
-        }
-        if (contentFilter != null) {
-            properties = properties.add(names.contentFilter(), DescriptorParser.onOneLine(contentFilter));
-        }
-        if (detect != null) {
-            properties = properties.add(names.detect(), detect);
-        }
-        if (dwell != null) {
-            properties = properties.add(names.dwell(), dwell);
-        }
-        if (hysteresis != null) {
-            properties = properties.add(names.hysteresis(), hysteresis);
-        }
-        return properties.build();
     }
 }

@@ -1,6 +1,5 @@
 package io.hereabouts.cli.common;
 
-import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -35,12 +34,6 @@ public final class MqttOptions {
             description = "port of the edge; default 1883, by TLS 8883")
     private @Nullable Integer port;
 
-    @Option(
-            names = {"-i", "--id"},
-            paramLabel = "CLIENT",
-            description = "client id; default: a random one")
-    private @Nullable String clientId;
-
     @Mixin
     private MqttSecurityOptions access;
 
@@ -51,26 +44,11 @@ public final class MqttOptions {
             description = "keep-alive; default ${DEFAULT-VALUE}")
     private int keepAlive;
 
-    @Option(
-            names = {"-q", "--qos"},
-            paramLabel = "QOS",
-            defaultValue = "0",
-            description = "quality of service; default ${DEFAULT-VALUE}")
-    private int qos;
-
     @Mixin
     private PropertyPrefixOption prefix;
 
     public UserPropertyNames names() throws InputException {
         return prefix.names();
-    }
-
-    public MqttQos qos() throws InputException {
-        MqttQos found = MqttQos.fromCode(qos);
-        if (found == null) {
-            throw new InputException("-q is " + qos + ", expected 0, 1 or 2");
-        }
-        return found;
     }
 
     public int keepAlive() throws InputException {
@@ -106,12 +84,13 @@ public final class MqttOptions {
         return host + ":" + port();
     }
 
+    /** A new builder, with a random client id. */
     public Mqtt5ClientBuilder client() throws InputException {
         if (port() < 1 || port() > MAX_16_BITS) {
             throw new InputException("-p is " + port() + ", expected 1 to " + MAX_16_BITS);
         }
         return access.applyTo(Mqtt5Client.builder()
-                .identifier(clientId == null ? "hereabouts-" + UUID.randomUUID() : clientId)
+                .identifier("hereabouts-" + UUID.randomUUID())
                 .serverHost(host)
                 .serverPort(port()));
     }

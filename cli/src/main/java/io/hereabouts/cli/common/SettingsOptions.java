@@ -30,12 +30,17 @@ public final class SettingsOptions {
 
     /** The settings; more important ones of the command itself go on top. */
     public StackSettings load(Map<String, String> more) throws InvalidSettingsException {
+        return load(Map.of(), more);
+    }
+
+    /** The same, with defaults of the command itself below all others. */
+    public StackSettings load(Map<String, String> defaults, Map<String, String> more) throws InvalidSettingsException {
         Map<String, String> all = new LinkedHashMap<>(settings);
         if (kafka != null) {
             all.put("kafka.bootstrap-servers", kafka);
         }
         all.putAll(more);
-        return Settings.load(Optional.ofNullable(file), all, System.getenv());
+        return Settings.load(defaults, Optional.ofNullable(file), all, System.getenv());
     }
 
     public StackSettings load() throws InvalidSettingsException {

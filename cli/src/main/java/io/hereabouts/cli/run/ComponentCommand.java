@@ -1,15 +1,9 @@
 package io.hereabouts.cli.run;
 
-import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Component;
-import io.hereabouts.launcher.ShutdownHook;
-import io.hereabouts.launcher.StartException;
 import io.hereabouts.schemas.settings.StackSettings;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,43 +28,7 @@ public abstract class ComponentCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         StackSettings settings = options.load();
-        // with the reason, or empty after a signal
-        CompletableFuture<String> end = new CompletableFuture<>();
-        AtomicBoolean starting = new AtomicBoolean(true);
-        Thread starter = Thread.currentThread();
-        ShutdownHook shutdown = ShutdownHook.onSignal(() -> {
-            end.complete("");
-            if (starting.getAndSet(false)) {
-                starter.interrupt();
-            }
-        });
-        PrintWriter err = spec.commandLine().getErr();
-        try (Component component = Component.start(
-                kind, settings, obstacle -> err.println("hereabouts " + kind + ": waiting: " + obstacle))) {
-            starting.set(false);
-            PrintWriter out = spec.commandLine().getOut();
-            out.println(ready(component, settings));
-            out.flush();
-            var unused = component.end().thenAccept(end::complete);
-            String reason = end.get();
-            if (!reason.isEmpty()) {
-                throw new FailedException(reason);
-            }
-            return 0;
-        } catch (StartException e) {
-            throw new FailedException(String.valueOf(e.getMessage()));
-        } finally {
-            shutdown.complete();
-        }
-    }
-
-    private String ready(Component component, StackSettings settings) {
-        String mqtt = component.mqttPorts().isEmpty()
-                ? ""
-                : ": " + ListenerText.text(settings.mqtt().host(), component.mqttPorts());
-        return kind + " ready" + mqtt
-                + component.consoleUrl().map(url -> ": " + url).orElse("") + "; metrics and health on http://"
-                + settings.http().host() + ":" + component.httpPort();
+        return ComponentProcess.run(kind.toString(), settings, waits -> Component.start(kind, settings, waits), spec);
     }
 
     /** {@code router}. */

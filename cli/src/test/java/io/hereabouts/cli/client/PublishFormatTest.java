@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.connect.Envelopes;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ class PublishFormatTest {
 
         assertThat(PublishFormat.text(exit, false, UserPropertyNames.DEFAULT))
                 .isEqualTo("exit old depot, cross gate at 2024-05-01T08:00:00Z: a/b [bus/1]");
-        assertThat(PublishFormat.json(exit, UserPropertyNames.DEFAULT))
+        assertThat(Envelopes.json(Envelopes.of(exit, UserPropertyNames.DEFAULT)))
                 .contains(
                         "\"events\":[{\"event\":\"exit\",\"name\":\"old depot\"},{\"event\":\"cross\"",
                         "\"eventTime\":\"2024-05-01T08:00:00Z\"");

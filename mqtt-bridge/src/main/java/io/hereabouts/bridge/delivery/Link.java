@@ -15,6 +15,9 @@ public interface Link {
     /** The client's Maximum Packet Size, in bytes. */
     long maxPacketBytes();
 
+    /** Whether the client has asked for {@code event-time} on every publication. */
+    boolean wantsEventTimes();
+
     /**
      * Writes the packets in order, after those of earlier calls.
      *

@@ -345,6 +345,7 @@ public final class Outbox {
                 copy.packetId,
                 duplicate,
                 copy.ref.expiresAt(),
+                to.link.wantsEventTimes(),
                 all.names);
         if (to.link.maxPacketBytes() < PacketSize.MAX && PacketSize.of(packet) > to.link.maxPacketBytes()) {
             return DropReason.PACKET_TOO_LARGE;

@@ -101,7 +101,13 @@ final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEv
                 information.getInetAddress().map(InetAddress::getHostAddress).orElse("");
         connections.put(
                 information,
-                new Connection(number, client, takeChecked(information), address, input.getConnectPacket()));
+                new Connection(
+                        number,
+                        client,
+                        takeChecked(information),
+                        address,
+                        input.getConnectPacket(),
+                        edge.runtime().config().names()));
     }
 
     /**

@@ -7,6 +7,8 @@ import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Audit;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -19,6 +21,7 @@ final class Connection {
     final String client;
     final int keepAliveSeconds;
     final long maxPacketBytes;
+    final boolean wantsEventTimes;
     final boolean cleanStart;
     final boolean isMqtt3;
     final String protocol;
@@ -45,7 +48,13 @@ final class Connection {
     private @Nullable Future<?> onClose;
     private boolean closed;
 
-    Connection(long number, String client, CheckedConnect checked, String address, ConnectPacket connect) {
+    Connection(
+            long number,
+            String client,
+            CheckedConnect checked,
+            String address,
+            ConnectPacket connect,
+            UserPropertyNames names) {
         this.address = address;
         this.userName = connect.getUserName().orElse("");
         this.number = number;
@@ -53,6 +62,8 @@ final class Connection {
         this.client = client;
         this.keepAliveSeconds = connect.getKeepAlive();
         this.maxPacketBytes = connect.getMaximumPacketSize();
+        this.wantsEventTimes =
+                connect.getUserProperties().getAllForName(names.eventTime()).contains(EventTimeProperty.ALWAYS);
         this.isMqtt3 = connect.getMqttVersion() != MqttVersion.V_5;
         this.protocol = switch (connect.getMqttVersion()) {
             case V_3_1 -> "3.1";

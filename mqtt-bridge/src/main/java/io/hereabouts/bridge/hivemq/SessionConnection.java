@@ -188,6 +188,11 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
     }
 
     @Override
+    public boolean wantsEventTimes() {
+        return connection.wantsEventTimes;
+    }
+
+    @Override
     public void send(List<Outbound> packets, @Nullable Runnable written) {
         pipeline.send(
                 isFieldEdge

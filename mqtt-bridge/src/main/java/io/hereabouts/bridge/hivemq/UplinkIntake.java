@@ -114,6 +114,7 @@ final class UplinkIntake implements PublishIntake {
                 packetId,
                 duplicate,
                 Long.MAX_VALUE,
+                /* withEventTime= */ false,
                 UserPropertyNames.DEFAULT);
     }
 

@@ -7,8 +7,6 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.EntityPoints;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.schemas.kafka.TopicFollower;
-import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.Framing;
 import java.util.Optional;
@@ -84,13 +82,7 @@ public final class Publishing {
     private static EntityPoints followPoints(EdgeRuntime runtime) {
         EdgeConfig config = runtime.config();
         EntityPoints points = new EntityPoints(config.publish().locations().entities());
-        if (!config.publish().locations().entities().isEmpty()) {
-            TopicReader reader = TopicReader.open(config.kafka().committedConsumer(runtime.clientId("points")));
-            // owned at once, in case the reading fails
-            TopicFollower follower = runtime.own(TopicFollower.of(reader, points::apply));
-            reader.assign(config.topics().entities()).readToEnd(points::apply);
-            runtime.follow(follower);
-        }
+        points.load(config.kafka(), config.topics(), runtime.clientId("points")).ifPresent(runtime::follow);
         return points;
     }
 

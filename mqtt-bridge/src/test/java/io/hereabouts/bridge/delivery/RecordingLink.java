@@ -48,6 +48,11 @@ public final class RecordingLink implements Link {
     }
 
     @Override
+    public boolean wantsEventTimes() {
+        return false;
+    }
+
+    @Override
     public int receiveMaximum() {
         return receiveMaximum;
     }

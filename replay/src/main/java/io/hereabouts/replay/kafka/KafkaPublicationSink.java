@@ -12,6 +12,8 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +45,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     private static final long BUFFER_BYTES = 64L << 20;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
+    private final Started started;
     private final Producer<byte[], byte[]> producer;
     private final GenerationsTopic generations;
     private final EntityPoints points;
@@ -54,11 +57,13 @@ public final class KafkaPublicationSink implements PublicationSink {
     private TopicCatalogue topics;
 
     private KafkaPublicationSink(
+            Started started,
             Producer<byte[], byte[]> producer,
             GenerationsTopic generations,
             TopicCatalogue topics,
             EntityPoints points,
             int inFlight) {
+        this.started = started;
         this.points = points;
         this.producer = producer;
         this.generations = generations;
@@ -91,18 +96,23 @@ public final class KafkaPublicationSink implements PublicationSink {
                     "expected at least 1 in flight and 1 s, found " + inFlight + " and " + deliveryTimeout);
         }
         TopicCatalogue now = currentCatalogue(kafka, topics);
-        EntityPoints points = EntityPoints.read(kafka, topics, located);
         Map<String, Object> settings = kafka.producer("hereabouts-replay");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, BUFFER_BYTES);
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) deliveryTimeout.toMillis());
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) deliveryTimeout.toMillis() / 2);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, deliveryTimeout.toMillis());
+        Started started = new Started();
         try {
-            GenerationsTopic generations = GenerationsTopic.follow(
-                    kafka, "hereabouts-replay-generations", topics, deliveryTimeout, change -> {});
-            return new KafkaPublicationSink(new KafkaProducer<>(settings), generations, now, points, inFlight);
-        } catch (TimeoutException e) {
+            EntityPoints points = new EntityPoints(located);
+            points.load(kafka, topics, "hereabouts-replay-points")
+                    .map(started::add)
+                    .ifPresent(TopicFollower::start);
+            GenerationsTopic generations = started.add(GenerationsTopic.follow(
+                    kafka, "hereabouts-replay-generations", topics, deliveryTimeout, change -> {}));
+            return new KafkaPublicationSink(started, new KafkaProducer<>(settings), generations, now, points, inFlight);
+        } catch (TimeoutException | KafkaException e) {
+            started.close();
             throw new SinkFailedException(String.valueOf(e.getMessage()), e);
         }
     }
@@ -217,7 +227,7 @@ public final class KafkaPublicationSink implements PublicationSink {
 
     @Override
     public void close() {
-        generations.close();
+        started.close();
         producer.close(CLOSE_TIMEOUT);
     }
 }

@@ -10,6 +10,7 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +33,23 @@ public final class EntityPoints {
         this.categories = List.copyOf(categories);
     }
 
-    /** As they are now. Without categories, Kafka is not asked. */
-    public static EntityPoints read(KafkaConnection kafka, TopicCatalogue topics, List<Category> categories) {
-        EntityPoints points = new EntityPoints(categories);
-        if (!categories.isEmpty()) {
-            try (TopicReader reader = TopicReader.open(kafka.committedConsumer("hereabouts-entity-points"))) {
-                reader.assign(topics.entities()).readToEnd(points::apply);
-            }
+    /**
+     * Reads the Kafka topic to its end. Without categories, Kafka is not asked.
+     *
+     * @return what keeps the points current once it is started, for the caller to close; empty without categories
+     */
+    public Optional<TopicFollower> load(KafkaConnection kafka, TopicCatalogue topics, String clientId) {
+        if (categories.isEmpty()) {
+            return Optional.empty();
         }
-        return points;
+        TopicReader reader = TopicReader.open(kafka.committedConsumer(clientId));
+        try {
+            reader.assign(topics.entities()).readToEnd(this::apply);
+        } catch (RuntimeException e) {
+            reader.close();
+            throw e;
+        }
+        return Optional.of(TopicFollower.of(reader, this::apply));
     }
 
     /** Null unless the entity is a point of one of the categories. */

@@ -142,6 +142,19 @@ public record TopicCatalogue(
         return routerGroups() + generation.suffix();
     }
 
+    /** What the names of the consumer groups of the sources of a user's Kafka topic begin with. */
+    public String sourceGroups(String topic) {
+        return prefix + "source/" + topic + "/";
+    }
+
+    /** Whether a Kafka topic of this name is ours or could become so: all with the prefix, unless that is empty. */
+    public boolean reserves(String topic) {
+        return prefix.isEmpty()
+                ? topic.startsWith("deliveries.")
+                        || fixed().stream().map(TopicSpec::name).anyMatch(topic::startsWith)
+                : topic.startsWith(prefix);
+    }
+
     /** The topics that exist before anything starts, in the order they are reported. */
     public List<TopicSpec> fixed() {
         List<TopicSpec> all = new ArrayList<>(ofGeneration());

@@ -11,19 +11,26 @@ import org.jspecify.annotations.Nullable;
 /** The user property {@code event-time}, which a publication has if it did not happen when it arrived. Stateless. */
 public final class EventTimeProperty {
 
+    /** Its value in a CONNECT that asks for it on every publication. */
+    public static final String ALWAYS = "always";
+
     /** More than a working uplink takes, and than synchronized clocks differ by. */
     private static final long LATE_MILLIS = 5_000;
 
     private EventTimeProperty() {}
 
-    /** What the edge adds at delivery: the time of a device rule or a replay. Null if the publisher has sent one. */
-    public static @Nullable String added(Publication publication, UserPropertyNames names) {
+    /**
+     * What the edge adds at delivery: the time of a device rule or a replay. Null if the publisher has sent one.
+     *
+     * @param always whether any other publication gets the time of its arrival
+     */
+    public static @Nullable String added(Publication publication, boolean always, UserPropertyNames names) {
         LonLat at = publication.getLocation();
         Long time = at != null && at.getShown() ? at.getTime() : null;
         // one without publisher is an ordinary message that a field edge has from its uplink
         boolean isReplayed =
                 publication.getEdge().isEmpty() && !publication.getPublisher().isEmpty();
-        if ((time == null && !isReplayed) || isSent(publication, names)) {
+        if ((time == null && !isReplayed && !always) || isSent(publication, names)) {
             return null;
         }
         return Timestamps.format(time == null ? publication.getEventTime() : time);
@@ -37,7 +44,7 @@ public final class EventTimeProperty {
     public static Publication ifLate(Publication publication, long arrival, UserPropertyNames names) {
         if (arrival - publication.getEventTime() <= LATE_MILLIS
                 || isSent(publication, names)
-                || added(publication, names) != null) {
+                || added(publication, /* always= */ false, names) != null) {
             return publication;
         }
         List<UserProperty> properties = new ArrayList<>(publication.getUserProperties());

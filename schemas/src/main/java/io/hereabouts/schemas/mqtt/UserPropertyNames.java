@@ -57,7 +57,7 @@ public final class UserPropertyNames {
         return location;
     }
 
-    /** PUBLISH: when it happened, by RFC 3339, if that is not when it arrived. */
+    /** PUBLISH: when it happened, by RFC 3339, if that is not when it arrived; CONNECT: a request for it. */
     public String eventTime() {
         return eventTime;
     }
@@ -105,6 +105,11 @@ public final class UserPropertyNames {
     /** PUBLISH to the client: the same in duplicates, for deduplication. */
     public String publicationId() {
         return publicationId;
+    }
+
+    /** PUBLISH to the client: a Kafka topic from which a source has read it; one for each source that it has passed. */
+    public String kafkaTopic() {
+        return prefix + "kafka-topic";
     }
 
     /** SUBACK: how many entities the neighborhood has. Clients may use the name in other packets. */

@@ -6,7 +6,7 @@ import org.apache.avro.Schema;
  * Checks that Avro binary is as long as its own length fields claim, before Avro decodes it: Avro allocates whatever
  * length a string, bytes or array claims to have, so ten bytes could ask for gigabytes. Linear in the bytes; use once.
  */
-final class ClaimedLengths {
+public final class ClaimedLengths {
 
     private final AvroCursor in;
 
@@ -14,8 +14,8 @@ final class ClaimedLengths {
         this.in = in;
     }
 
-    /** @throws UndecodableException if the bytes from {@code from} on are not, to the last, a datum of the schema */
-    static void check(Schema schema, byte[] bytes, int from) throws UndecodableException {
+    /** Throws unless the bytes from {@code from} on are, to the last, a datum of the schema. */
+    public static void check(Schema schema, byte[] bytes, int from) throws UndecodableException {
         AvroCursor in = new AvroCursor(bytes, from);
         new ClaimedLengths(in).over(schema);
         in.requireEnd(schema.getName());
@@ -55,7 +55,7 @@ final class ClaimedLengths {
                 count = -count;
                 in.nextLong();
             }
-            // no element of ours has less than a byte
+            // only nulls and empty records take less than a byte
             if (count < 0 || count > in.remaining()) {
                 throw new UndecodableException("list of " + count + " elements in " + in.remaining() + " bytes");
             }

@@ -6,6 +6,7 @@ import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.avro.Entity;
+import io.hereabouts.schemas.avro.Envelope;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.FilterInterest;
 import io.hereabouts.schemas.avro.InterestRequest;
@@ -64,6 +65,7 @@ public final class SchemaIds {
     public static final int MEMBERS = 22;
     public static final int UPLOAD_WATERMARK = 23;
     public static final int TRACK_PAGE = 24;
+    public static final int ENVELOPE = 25;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -89,7 +91,8 @@ public final class SchemaIds {
             Map.entry(FIELD_REPORT, FieldReport.getClassSchema()),
             Map.entry(MEMBERS, Members.getClassSchema()),
             Map.entry(UPLOAD_WATERMARK, UploadWatermark.getClassSchema()),
-            Map.entry(TRACK_PAGE, TrackPage.getClassSchema()));
+            Map.entry(TRACK_PAGE, TrackPage.getClassSchema()),
+            Map.entry(ENVELOPE, Envelope.getClassSchema()));
 
     /** By old id, the schemas that earlier releases wrote and this one does not. */
     private static final Map<Integer, Schema> RETIRED = read(Map.of());

@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
  */
 public final class Settings {
 
+    private static final int COMMAND_DEFAULTS = 50;
     private static final int FILE = 100;
     private static final int ENVIRONMENT = 300;
     private static final int COMMAND_LINE = 400;
@@ -52,9 +53,20 @@ public final class Settings {
     public static StackSettings load(
             Optional<Path> file, Map<String, String> commandLine, Map<String, String> environment)
             throws InvalidSettingsException {
+        return load(Map.of(), file, commandLine, environment);
+    }
+
+    /** As {@link #load(Optional, Map, Map)}, for a command that has defaults of its own. */
+    public static StackSettings load(
+            Map<String, String> defaults,
+            Optional<Path> file,
+            Map<String, String> commandLine,
+            Map<String, String> environment)
+            throws InvalidSettingsException {
         SmallRyeConfigBuilder builder = new SmallRyeConfigBuilder()
                 .withMapping(StackSettings.class)
                 .withConverter(Duration.class, 500, new DurationConverter())
+                .withSources(new PropertiesConfigSource(prefixed(defaults), "defaults", COMMAND_DEFAULTS))
                 .withSources(new EnvConfigSource(environment, ENVIRONMENT))
                 .withSources(new PropertiesConfigSource(prefixed(commandLine), "command line", COMMAND_LINE));
         if (file.isPresent()) {

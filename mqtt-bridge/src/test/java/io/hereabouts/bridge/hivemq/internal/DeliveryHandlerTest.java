@@ -70,6 +70,7 @@ class DeliveryHandlerTest {
                 packetId,
                 false,
                 Long.MAX_VALUE,
+                false,
                 UserPropertyNames.DEFAULT);
     }
 
@@ -98,6 +99,7 @@ class DeliveryHandlerTest {
                         FIRST,
                         true,
                         60_000,
+                        false,
                         UserPropertyNames.DEFAULT)),
                 () -> reported.set(true));
 

@@ -257,7 +257,8 @@ class EntitiesFeedIT {
             world.apply(ChangeSet.upsert(
                     List.of(new PhysicalEntity(sensor.id(), GeometryCodec.readWkt("POINT (0.1 1e-7)"), categories))));
             assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(1, 0));
-            EntityPoints points = EntityPoints.read(kafka, topics, List.of(Category.of("b")));
+            EntityPoints points = new EntityPoints(List.of(Category.of("b")));
+            points.load(kafka, topics, "points").orElseThrow().close();
             assertThat(points.of(sensor.id().value())).isEqualTo(new Location(0.1, 1e-7));
             assertThat(CITY).allMatch(other -> points.of(other.id().value()) == null);
         }

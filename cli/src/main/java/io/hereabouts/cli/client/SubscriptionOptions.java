@@ -1,0 +1,143 @@
+package io.hereabouts.cli.client;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserPropertiesBuilder;
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.cli.common.MqttOptions;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that say what to subscribe to, for {@code sub} and {@code sink}. */
+public final class SubscriptionOptions {
+
+    @Mixin
+    private PlaceOptions place;
+
+    @Option(
+            names = {"-t", "--topic"},
+            required = true,
+            paramLabel = "FILTER",
+            description = "topic filter; repeatable")
+    private List<String> topics = List.of();
+
+    @Option(
+            names = "--neighborhood",
+            paramLabel = "FILE",
+            description = "neighborhood descriptor, JSON; - for standard input")
+    private @Nullable Path neighborhood;
+
+    @Option(names = "--neighborhood-id", paramLabel = "ID", description = "name of the neighborhood for this client")
+    private @Nullable String neighborhoodId;
+
+    @Option(
+            names = "--geofence-id",
+            paramLabel = "ID",
+            description = "name of the geofence, which each delivery carries")
+    private @Nullable String geofenceId;
+
+    @Option(names = "--content-filter", paramLabel = "CEL", description = "such as 'payload.speed > 50'")
+    private @Nullable String contentFilter;
+
+    @Option(
+            names = "--detect",
+            paramLabel = "EVENTS",
+            description = "only these events, separated by commas: enter, exit, inside, dwell, cross")
+    private @Nullable String detect;
+
+    @Option(names = "--dwell", paramLabel = "SECONDS", description = "time from enter to the event dwell")
+    private @Nullable String dwell;
+
+    @Option(
+            names = "--hysteresis",
+            paramLabel = "METRES",
+            description = "how far outside a fix must be to exit; default 20")
+    private @Nullable String hysteresis;
+
+    /** The CONNECT, with the client's location. Warns if the geofence needs one and there is none. */
+    public Mqtt5Connect connect(MqttOptions mqtt, PrintWriter err) throws InputException {
+        Mqtt5UserPropertiesBuilder properties = Mqtt5UserProperties.builder();
+        if (place.lacksCenter()) {
+            err.println("hereabouts: AROUND matches nothing until the client has a location; see --location");
+        }
+        if (place.location().isPresent()) {
+            properties =
+                    properties.add(mqtt.names().location(), place.location().get());
+        }
+        return Mqtt5Connect.builder()
+                .keepAlive(mqtt.keepAlive())
+                .userProperties(properties.build())
+                .build();
+    }
+
+    /** The SUBSCRIBE. Reads the files that the options name. */
+    public Mqtt5Subscribe subscribe(MqttQos qos, UserPropertyNames names) throws InputException {
+        List<Mqtt5Subscription> subscriptions = new ArrayList<>();
+        for (String topic : topics) {
+            try {
+                subscriptions.add(Mqtt5Subscription.builder()
+                        .topicFilter(TopicFilter.parse(topic).value())
+                        .qos(qos)
+                        .build());
+            } catch (IllegalArgumentException e) {
+                throw new InputException("-t " + topic + ": " + e.getMessage());
+            }
+        }
+        return Mqtt5Subscribe.builder()
+                .addSubscriptions(subscriptions)
+                .userProperties(properties(names))
+                .build();
+    }
+
+    private Mqtt5UserProperties properties(UserPropertyNames names) throws InputException {
+        Mqtt5UserPropertiesBuilder properties = Mqtt5UserProperties.builder();
+        if (neighborhood != null) {
+            try {
+                String text = neighborhood.toString().equals("-")
+                        ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
+                        : Files.readString(neighborhood);
+                properties = properties.add(names.neighborhood(), DescriptorParser.onOneLine(text));
+            } catch (IOException e) {
+                throw InputException.unreadable("--neighborhood " + neighborhood, e);
+            } catch (IllegalArgumentException e) {
+                throw new InputException("--neighborhood " + neighborhood + ": " + e.getMessage());
+            }
+        }
+        if (neighborhoodId != null) {
+            properties = properties.add(names.neighborhoodId(), neighborhoodId);
+        }
+        if (geofenceId != null) {
+            properties = properties.add(names.geofenceId(), geofenceId);
+        }
+        if (place.geofence().isPresent()) {
+            properties = properties.add(names.geofence(), place.geofence().get());
+        }
+        if (contentFilter != null) {
+            properties = properties.add(names.contentFilter(), DescriptorParser.onOneLine(contentFilter));
+        }
+        if (detect != null) {
+            properties = properties.add(names.detect(), detect);
+        }
+        if (dwell != null) {
+            properties = properties.add(names.dwell(), dwell);
+        }
+        if (hysteresis != null) {
+            properties = properties.add(names.hysteresis(), hysteresis);
+        }
+        return properties.build();
+    }
+}

@@ -1,0 +1,74 @@
+package io.hereabouts.cli.connect;
+
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.run.ComponentProcess;
+import io.hereabouts.connect.ConnectorConfig;
+import io.hereabouts.connect.RegistryClient;
+import io.hereabouts.launcher.Component;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.schemas.settings.StackSettings;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** A sink or a source as a process, until SIGTERM or Ctrl-C. */
+abstract class ConnectorCommand implements Callable<Integer> {
+
+    /** Many of them run beside each other, and beside {@code up}. */
+    private static final Map<String, String> DEFAULTS = Map.of("http.port", "0");
+
+    @Mixin
+    private SettingsOptions options;
+
+    @Option(
+            names = "--registry",
+            paramLabel = "URL",
+            defaultValue = "${env:HEREABOUTS_REGISTRY}",
+            showDefaultValue = Visibility.NEVER,
+            description = "your schema registry, for Avro; with user:password@ better in HEREABOUTS_REGISTRY")
+    private @Nullable String registry;
+
+    @Spec
+    CommandSpec spec;
+
+    /** What the options say, once they are checked. */
+    abstract ConnectorConfig config(TopicCatalogue topics) throws InputException;
+
+    @Override
+    public Integer call() throws Exception {
+        StackSettings settings = options.load(DEFAULTS, Map.of());
+        ConnectorConfig config = config(Settings.topics(settings));
+        return ComponentProcess.run(config.kind(), settings, waits -> Component.start(config, settings, waits), spec);
+    }
+
+    @Nullable
+    RegistryClient registry() throws InputException {
+        String url = registry;
+        return url == null ? null : InputException.checked("--registry: ", () -> RegistryClient.at(url));
+    }
+
+    /** Throws unless it is made like the name of a Kafka topic. */
+    static String name(String option, String name) throws InputException {
+        if (!Topic.isValid(name)) {
+            throw new InputException(option + " is '" + name + "', expected 1 to 249 of a-z A-Z 0-9 . _ -");
+        }
+        return name;
+    }
+
+    /** Throws unless it can be a Kafka topic of the user's. */
+    static String userTopic(String option, String name, TopicCatalogue topics, String otherwise) throws InputException {
+        if (topics.reserves(name(option, name))) {
+            throw new InputException(option + " " + name + ": Kafka topics under topics.prefix '" + topics.prefix()
+                    + "' are Hereabouts' own, so " + otherwise + "; choose another");
+        }
+        return name;
+    }
+}

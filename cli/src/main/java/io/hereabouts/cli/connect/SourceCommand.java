@@ -1,0 +1,74 @@
+package io.hereabouts.cli.connect;
+
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.connect.ConnectorConfig;
+import io.hereabouts.connect.SourceConfig;
+import io.hereabouts.replay.EventWindow;
+import io.hereabouts.replay.InvalidMappingException;
+import io.hereabouts.replay.Mapping;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code source}: a Kafka topic of the user's into publications. */
+@Command(
+        name = "source",
+        description = {
+            "Publishes the JSON or Avro records of a Kafka topic of yours until SIGTERM, at least once.",
+            "It is a consumer group that begins with the oldest record; prints one line when it has joined."
+                    + " Bad records go to dead-letters. See docs/guides/kafka.md."
+        })
+public final class SourceCommand extends ConnectorCommand {
+
+    @Option(names = "--from", required = true, paramLabel = "TOPIC", description = "the Kafka topic")
+    private String topic = "";
+
+    @Option(
+            names = "--mapping",
+            required = true,
+            paramLabel = "FILE",
+            description = "what the fields mean, JSON, as for replay")
+    private Path mapping = Path.of("");
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "begin at this record timestamp, such as 2024-03-31T05:00+02:00;"
+                    + " a restart with the same time goes on where it was")
+    private @Nullable String since;
+
+    @Option(
+            names = "--id",
+            paramLabel = "NAME",
+            description = "sources with the same name share the partitions and the offsets; default ${DEFAULT-VALUE}")
+    private String id = "default";
+
+    @Override
+    ConnectorConfig config(TopicCatalogue topics) throws InputException {
+        userTopic("--from", topic, topics, "the source would read its own output");
+        Mapping read = mapping();
+        String time = since;
+        Instant from = time == null
+                ? null
+                : InputException.checked(
+                        "--since: ",
+                        () -> Instant.ofEpochMilli(
+                                EventWindow.ALL.from(time, read).from()));
+        return new SourceConfig(name("--id", id), topic, read, from, registry());
+    }
+
+    private Mapping mapping() throws InputException {
+        try {
+            return Mapping.parseForRecords(Files.readString(mapping));
+        } catch (IOException e) {
+            throw InputException.unreadable("--mapping " + mapping, e);
+        } catch (InvalidMappingException e) {
+            throw new InputException("--mapping " + mapping + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.hereabouts.cli.run;
+
+import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.launcher.Component;
+import io.hereabouts.launcher.ShutdownHook;
+import io.hereabouts.launcher.StartException;
+import io.hereabouts.schemas.settings.InvalidSettingsException;
+import io.hereabouts.schemas.settings.StackSettings;
+import java.io.PrintWriter;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Runs a component in this process until SIGTERM or Ctrl-C, or until it ends by itself. No state. */
+public final class ComponentProcess {
+
+    /** Starts the component, and says what it waits for meanwhile. */
+    @FunctionalInterface
+    public interface Starter {
+        Component start(Consumer<String> waits) throws StartException, InvalidSettingsException, InterruptedException;
+    }
+
+    private ComponentProcess() {}
+
+    /**
+     * Prints one line when the component is ready, and returns the exit code.
+     *
+     * @throws FailedException if it does not start, or ends by itself
+     */
+    public static int run(String name, StackSettings settings, Starter starter, CommandSpec spec)
+            throws FailedException, InvalidSettingsException, InterruptedException, ExecutionException {
+        // with the reason, or empty after a signal
+        CompletableFuture<String> end = new CompletableFuture<>();
+        AtomicBoolean starting = new AtomicBoolean(true);
+        Thread thread = Thread.currentThread();
+        ShutdownHook shutdown = ShutdownHook.onSignal(() -> {
+            end.complete("");
+            if (starting.getAndSet(false)) {
+                thread.interrupt();
+            }
+        });
+        PrintWriter err = spec.commandLine().getErr();
+        try (Component component =
+                starter.start(obstacle -> err.println("hereabouts " + name + ": waiting: " + obstacle))) {
+            starting.set(false);
+            PrintWriter out = spec.commandLine().getOut();
+            out.println(ready(name, component, settings));
+            out.flush();
+            var unused = component.end().thenAccept(end::complete);
+            String reason = end.get();
+            if (!reason.isEmpty()) {
+                throw new FailedException(reason);
+            }
+            return 0;
+        } catch (StartException e) {
+            throw new FailedException(String.valueOf(e.getMessage()));
+        } finally {
+            shutdown.complete();
+        }
+    }
+
+    private static String ready(String name, Component component, StackSettings settings) {
+        String mqtt = component.mqttPorts().isEmpty()
+                ? ""
+                : ": " + ListenerText.text(settings.mqtt().host(), component.mqttPorts());
+        return name + " ready" + mqtt
+                + component.consoleUrl().map(url -> ": " + url).orElse("")
+                + component.summary().map(text -> ": " + text).orElse("") + "; metrics and health on http://"
+                + settings.http().host() + ":" + component.httpPort();
+    }
+}

@@ -1,0 +1,176 @@
+package io.hereabouts.connect;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.replay.BadLineException;
+import io.hereabouts.replay.PublicationSink;
+import io.hereabouts.replay.PublicationSink.SinkFailedException;
+import io.hereabouts.replay.RecordMapper;
+import io.hereabouts.replay.kafka.KafkaPublicationSink;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.settings.InvalidSettingsException;
+import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.schemas.settings.StackSettings;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the records of a source into publications or dead letters, and writes them. After a failure it keeps what is
+ * left to do, for the next {@link #flush}. Each record is mapped once. For one thread.
+ */
+final class BatchPublisher implements AutoCloseable {
+
+    private static final String UNDECODABLE = "undecodable";
+    private static final List<String> REASONS = List.of(
+            UNDECODABLE,
+            "too_long",
+            "encoding",
+            "json",
+            "columns",
+            "time",
+            "time_gap",
+            "entity",
+            "topic",
+            "location",
+            "payload");
+
+    /** Bounds what a record's headers add to a publication. */
+    private static final int MAX_ORIGINS = 100;
+
+    private record Bad(ConsumerRecord<byte[], byte[]> record, String reason, @Nullable String detail) {}
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue topics;
+    private final List<Category> located;
+    private final String originName;
+    private final ValueDecoder decoder;
+    private final RecordMapper mapper;
+    private final Producer<byte[], byte[]> producer;
+    private final DeadLetterWriter deadLetters;
+    private final Counter published;
+    private final Counter tombstones;
+
+    private final Deque<ConsumerRecord<byte[], byte[]>> unmapped = new ArrayDeque<>();
+    private final List<RecordMapper.Mapped> good = new ArrayList<>();
+    private final List<Bad> bad = new ArrayList<>();
+    private @Nullable PublicationSink publications;
+
+    BatchPublisher(SourceConfig config, StackSettings settings, MeterRegistry metrics) throws InvalidSettingsException {
+        this.kafka = Settings.kafka(settings);
+        this.topics = Settings.topics(settings);
+        this.located = settings.edge().locateEntities().orElse(List.of());
+        this.originName = new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")).kafkaTopic();
+        this.decoder = new ValueDecoder(config.registry());
+        this.mapper = new RecordMapper(config.mapping());
+        this.producer = new KafkaProducer<>(kafka.producer("hereabouts-source-dead-letters"));
+        this.deadLetters = new DeadLetterWriter(
+                producer, topics.deadLetters(), metrics, "hereabouts.source.dead.letters", REASONS);
+        this.published = metrics.counter("hereabouts.source.published");
+        this.tombstones = metrics.counter("hereabouts.source.tombstones");
+    }
+
+    void add(List<ConsumerRecord<byte[], byte[]>> records) {
+        unmapped.addAll(records);
+    }
+
+    /**
+     * Returns when Kafka has acknowledged what became of all records.
+     *
+     * @throws KafkaException if Kafka or the schema registry has failed
+     */
+    void flush() throws InterruptedException {
+        try {
+            while (!unmapped.isEmpty()) {
+                map(unmapped.getFirst());
+                unmapped.removeFirst();
+            }
+            writePublications();
+            writeDeadLetters();
+        } catch (ConnectorException | SinkFailedException | ExecutionException e) {
+            throw new KafkaException(e.getMessage(), e);
+        }
+    }
+
+    private void map(ConsumerRecord<byte[], byte[]> record) throws ConnectorException, InterruptedException {
+        if (record.value() == null) {
+            tombstones.increment();
+            return;
+        }
+        try {
+            good.add(mapper.map(record, decoder.json(record.value()), origins(record)));
+        } catch (UndecodableException e) {
+            bad.add(new Bad(record, UNDECODABLE, e.getMessage()));
+        } catch (BadLineException e) {
+            bad.add(new Bad(record, e.reason(), e.getMessage()));
+        }
+    }
+
+    /** The Kafka topics that it has passed, by which a sink finds a loop. A sink writes them as headers. */
+    private List<UserProperty> origins(ConsumerRecord<byte[], byte[]> record) {
+        List<UserProperty> origins = new ArrayList<>(1);
+        for (Header header : record.headers().headers(originName)) {
+            String topic = header.value() == null ? "" : new String(header.value(), StandardCharsets.UTF_8);
+            if (origins.size() < MAX_ORIGINS && Topic.isValid(topic)) {
+                origins.add(new UserProperty(originName, topic));
+            }
+        }
+        origins.add(new UserProperty(originName, record.topic()));
+        return origins;
+    }
+
+    /** After a failure all are written again, by a new producer: so they also get past a sealed generation. */
+    private void writePublications() throws SinkFailedException, InterruptedException {
+        if (publications == null) {
+            publications = KafkaPublicationSink.open(kafka, topics, located);
+        }
+        try {
+            for (RecordMapper.Mapped each : good) {
+                publications.send(each.entity(), each.publication());
+            }
+            publications.flush();
+        } catch (SinkFailedException e) {
+            publications.close();
+            publications = null;
+            throw e;
+        }
+        published.increment(good.size());
+        good.clear();
+    }
+
+    private void writeDeadLetters() throws ExecutionException, InterruptedException {
+        List<Future<?>> writes = new ArrayList<>();
+        for (Bad each : bad) {
+            writes.add(deadLetters.write(each.record(), each.reason(), each.detail(), (metadata, error) -> {}));
+        }
+        for (Future<?> write : writes) {
+            write.get();
+        }
+        bad.clear();
+    }
+
+    @Override
+    public void close() {
+        producer.close(Duration.ZERO);
+        if (publications != null) {
+            publications.close();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.hereabouts.connect;
+
+import io.hereabouts.schemas.kafka.DeadLetters;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes a connector's bad records to {@code dead-letters}, counts them, and logs the first of each reason. For one thread. */
+final class DeadLetterWriter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
+
+    private final Producer<byte[], byte[]> producer;
+    private final String topic;
+    private final MeterRegistry metrics;
+    private final String counter;
+    private final Set<String> logged = new HashSet<>();
+
+    /** @param reasons whose counters exist from the start */
+    DeadLetterWriter(
+            Producer<byte[], byte[]> producer,
+            String topic,
+            MeterRegistry metrics,
+            String counter,
+            List<String> reasons) {
+        this.producer = producer;
+        this.topic = topic;
+        this.metrics = metrics;
+        this.counter = counter;
+        reasons.forEach(reason -> metrics.counter(counter, "reason", reason));
+    }
+
+    Future<RecordMetadata> write(
+            ConsumerRecord<byte[], byte[]> bad, String reason, @Nullable String detail, Callback written) {
+        if (logged.add(reason)) {
+            LOG.warn(
+                    "A record of Kafka topic {} goes to {}: {}; more with the reason '{}' are only counted",
+                    bad.topic(),
+                    topic,
+                    detail,
+                    reason);
+        }
+        return producer.send(DeadLetters.record(topic, bad, reason, detail), (metadata, error) -> {
+            if (error == null) {
+                metrics.counter(counter, "reason", reason).increment();
+            }
+            written.onCompletion(metadata, error);
+        });
+    }
+}

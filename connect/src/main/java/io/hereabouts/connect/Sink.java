@@ -1,0 +1,205 @@
+package io.hereabouts.connect;
+
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.schemas.avro.Envelope;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.ops.DaemonThreads;
+import io.hereabouts.schemas.ops.Dependency;
+import io.hereabouts.schemas.record.SchemaIds;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the messages of a {@link SinkSession} to a user's Kafka topic, and acknowledges each to the edge when Kafka has
+ * it. The producer retries for ever, so the order holds; meanwhile the edge's send window is the backpressure.
+ */
+final class Sink implements Connector {
+
+    private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Its one thread ends when idle. It is never shut down, since the MQTT client may use it after a disconnect. */
+    private final Executor writer = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), DaemonThreads.named("hereabouts-sink"));
+
+    private final CompletableFuture<String> end = new CompletableFuture<>();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final SinkRecords records;
+    private final Producer<byte[], byte[]> producer;
+    private final DeadLetterWriter deadLetters;
+    private final Counter written;
+    private final SinkSession session;
+
+    private volatile long progressNanos;
+    private volatile boolean closing;
+
+    private Sink(
+            SinkConfig config,
+            SinkRecords records,
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            MeterRegistry metrics) {
+        this.records = records;
+        this.producer = new KafkaProducer<>(producerSettings(kafka));
+        this.deadLetters = new DeadLetterWriter(
+                producer, topics.deadLetters(), metrics, "hereabouts.sink.dead.letters", List.of("loop", "too_long"));
+        this.written = metrics.counter("hereabouts.sink.written");
+        metrics.gauge("hereabouts.sink.in.flight", inFlight);
+        this.session = new SinkSession(
+                config.id(),
+                config.subscriber(),
+                this::write,
+                writer,
+                metrics.counter("hereabouts.sink.sessions.lost"),
+                end);
+    }
+
+    static Sink launch(SinkConfig config, KafkaConnection kafka, TopicCatalogue topics, MeterRegistry metrics)
+            throws ConnectorException, InterruptedException {
+        RegistryClient registry = config.registry();
+        if (registry != null) {
+            registry.check();
+        }
+        TargetTopic target = TargetTopic.open(kafka, topics, config.topic(), config.create());
+        int schemaId = registry == null
+                ? SchemaIds.ENVELOPE
+                : registry.register(config.topic() + "-value", Envelope.getClassSchema());
+        SinkRecords records = new SinkRecords(
+                target, config.format(), schemaId, config.subscriber().names());
+        Sink sink = new Sink(config, records, kafka, topics, metrics);
+        sink.session.start();
+        return sink;
+    }
+
+    private static Map<String, Object> producerSettings(KafkaConnection kafka) {
+        Map<String, Object> settings = kafka.producer("hereabouts-sink");
+        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
+        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) Integer.MAX_VALUE);
+        // with more, the first batch for a new topic can be overtaken and then fails for ever (KAFKA-15591)
+        settings.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
+        return settings;
+    }
+
+    private void write(Mqtt5Publish publish) {
+        if (closing || end.isDone()) {
+            return;
+        }
+        if (inFlight.get() == 0) {
+            progressNanos = System.nanoTime();
+        }
+        inFlight.incrementAndGet();
+        try {
+            ProducerRecord<byte[], byte[]> record = records.of(publish, System.currentTimeMillis());
+            if (records.isLoop(record)) {
+                reject(
+                        publish,
+                        record,
+                        "loop",
+                        "a source has read it from there; the sink would write to its own input");
+                return;
+            }
+            var unused = producer.send(record, (metadata, error) -> sent(publish, record, error));
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private void sent(Mqtt5Publish publish, ProducerRecord<byte[], byte[]> record, @Nullable Exception error) {
+        if (error instanceof RecordTooLargeException) {
+            // the producer's own thread must not wait for the producer
+            writer.execute(() -> reject(publish, record, "too_long", error.getMessage()));
+            return;
+        }
+        if (error == null) {
+            written.increment();
+        }
+        complete(publish, error);
+    }
+
+    private void reject(
+            Mqtt5Publish publish, ProducerRecord<byte[], byte[]> record, String reason, @Nullable String detail) {
+        ConsumerRecord<byte[], byte[]> bad = new ConsumerRecord<>(record.topic(), -1, -1, record.key(), record.value());
+        record.headers().forEach(bad.headers()::add);
+        try {
+            var unused = deadLetters.write(bad, reason, detail, (metadata, error) -> complete(publish, error));
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private void complete(Mqtt5Publish publish, @Nullable Exception error) {
+        if (error != null) {
+            fail(error);
+            return;
+        }
+        progressNanos = System.nanoTime();
+        inFlight.decrementAndGet();
+        publish.acknowledge();
+    }
+
+    /** What is not acknowledged stays in the session, for the next sink. */
+    private void fail(Exception error) {
+        if (!closing) {
+            end.complete("Failed to write to Kafka topic " + records.target().name() + ": " + error);
+        }
+    }
+
+    @Override
+    public String summary() {
+        return (session.isResumed() ? "resumed session " : "new session ") + session.clientId() + " to Kafka topic "
+                + records.target().name();
+    }
+
+    @Override
+    public List<Dependency> dependencies() {
+        return List.of(session.dependency());
+    }
+
+    @Override
+    public CompletionStage<String> end() {
+        return end.minimalCompletionStage();
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return Optional.ofNullable(end.getNow(null));
+    }
+
+    @Override
+    public List<String> notReady() {
+        List<String> reasons = new ArrayList<>();
+        session.notReady().ifPresent(reasons::add);
+        if (inFlight.get() > 0 && System.nanoTime() - progressNanos > STALLED_AFTER.toNanos()) {
+            reasons.add("Kafka has acknowledged no write to " + records.target().name() + " for "
+                    + STALLED_AFTER.toSeconds() + " s");
+        }
+        return reasons;
+    }
+
+    @Override
+    public void close() {
+        closing = true;
+        producer.close(CLOSE_TIMEOUT);
+        session.close();
+    }
+}

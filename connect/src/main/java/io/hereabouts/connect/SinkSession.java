@@ -1,0 +1,261 @@
+package io.hereabouts.connect;
+
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.exceptions.MqttSessionExpiredException;
+import com.hivemq.client.mqtt.lifecycle.MqttClientConnectedContext;
+import com.hivemq.client.mqtt.lifecycle.MqttClientDisconnectedContext;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import com.hivemq.client.mqtt.mqtt5.lifecycle.Mqtt5ClientConnectedContext;
+import com.hivemq.client.mqtt.mqtt5.lifecycle.Mqtt5ClientDisconnectedContext;
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
+import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAckReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.MqttFailures;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.ops.Dependency;
+import io.micrometer.core.instrument.Counter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The persistent MQTT session of a sink. It reconnects, and subscribes again if the edge has lost the session.
+ * Messages must be {@linkplain Mqtt5Publish#acknowledge acknowledged}. Thread-safe.
+ *
+ * <p>MQTT cannot list the subscriptions of a session, so those of an earlier run cannot be removed. Therefore the client
+ * id ends in a hash of what identifies them, the topic filters and the name: a new neighborhood, geofence or content
+ * filter replaces the old one without a gap, and other topic filters begin a new session.
+ */
+final class SinkSession implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SinkSession.class);
+
+    /** As long as Kafka keeps the offsets of a consumer group by default. */
+    private static final Duration EXPIRY = Duration.ofDays(7);
+
+    private static final Set<Mqtt5ConnAckReasonCode> REFUSALS = Set.of(
+            Mqtt5ConnAckReasonCode.BAD_USER_NAME_OR_PASSWORD,
+            Mqtt5ConnAckReasonCode.NOT_AUTHORIZED,
+            Mqtt5ConnAckReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+            Mqtt5ConnAckReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
+
+    private final Mqtt5AsyncClient client;
+    private final Mqtt5Connect connect;
+    private final Mqtt5Subscribe subscribe;
+    private final Consumer<Mqtt5Publish> onMessage;
+    private final Executor executor;
+    private final Counter sessionsLost;
+    private final CompletableFuture<String> end;
+
+    private volatile @Nullable String disconnected = "is connecting";
+    private volatile @Nullable String unsubscribed = "is subscribing";
+    private volatile boolean wasConnected;
+    private volatile boolean resumed;
+    private volatile boolean closing;
+
+    /**
+     * @param executor calls {@code onMessage}, for one message at a time and in order
+     * @param end completed with the reason if the edge refuses for good
+     */
+    SinkSession(
+            String id,
+            SinkConfig.Subscriber subscriber,
+            Consumer<Mqtt5Publish> onMessage,
+            Executor executor,
+            Counter sessionsLost,
+            CompletableFuture<String> end) {
+        this.onMessage = onMessage;
+        this.executor = executor;
+        this.sessionsLost = sessionsLost;
+        this.end = end;
+        UserPropertyNames names = subscriber.names();
+        this.subscribe = durable(id, subscriber.subscribe(), names);
+        this.connect = subscriber
+                .connect()
+                .extend()
+                .cleanStart(false)
+                .sessionExpiryInterval(EXPIRY.toSeconds())
+                .userProperties()
+                .add(names.eventTime(), EventTimeProperty.ALWAYS)
+                .applyUserProperties()
+                .build();
+        this.client = subscriber
+                .client()
+                .identifier(clientId(id, subscribe, names))
+                .addConnectedListener(this::connected)
+                .addDisconnectedListener(this::disconnected)
+                .buildAsync();
+    }
+
+    /** At QoS 1, with retained messages only the first time, and with a name unless it is plain. */
+    private static Mqtt5Subscribe durable(String id, Mqtt5Subscribe given, UserPropertyNames names) {
+        Mqtt5UserProperties properties = given.getUserProperties();
+        if (!properties.asList().isEmpty() && nameOf(given, names).findAny().isEmpty()) {
+            boolean hasNeighborhood = properties.asList().stream()
+                    .anyMatch(property -> property.getName().toString().equals(names.neighborhood()));
+            properties = properties
+                    .extend()
+                    .add(hasNeighborhood ? names.neighborhoodId() : names.geofenceId(), id)
+                    .build();
+        }
+        return Mqtt5Subscribe.builder()
+                .addSubscriptions(given.getSubscriptions().stream().map(subscription -> subscription
+                        .extend()
+.topicFilter(subscription.getTopicFilter())
+                        .qos(MqttQos.AT_LEAST_ONCE)
+                        .retainHandling(Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST)
+                        .build()))
+                .userProperties(properties)
+                .build();
+    }
+
+    private static Stream<String> nameOf(Mqtt5Subscribe subscribe, UserPropertyNames names) {
+        return subscribe.getUserProperties().asList().stream()
+                .filter(property -> List.of(names.neighborhoodId(), names.geofenceId())
+                        .contains(property.getName().toString()))
+                .map(Mqtt5UserProperty::getValue)
+                .map(Object::toString);
+    }
+
+    private static String clientId(String id, Mqtt5Subscribe subscribe, UserPropertyNames names) {
+        List<String> filters = subscribe.getSubscriptions().stream()
+                .map(subscription -> subscription.getTopicFilter().toString())
+                .distinct()
+                .sorted()
+                .toList();
+        // Java specifies the hash codes of lists and strings
+        return "sink-%s-%08x"
+                .formatted(
+                        id, List.of(filters, nameOf(subscribe, names).toList()).hashCode());
+    }
+
+    /** Returns at once. */
+    void start() {
+        receive();
+        var unused = client.connect(connect);
+    }
+
+    private void receive() {
+        client.publishes(MqttGlobalPublishFilter.ALL, onMessage, executor, /* manualAcknowledgement= */ true);
+    }
+
+    private void connected(MqttClientConnectedContext context) {
+        boolean present = ((Mqtt5ClientConnectedContext) context).getConnAck().isSessionPresent();
+        if (!wasConnected) {
+            resumed = present;
+            subscribe();
+        } else if (!present) {
+            LOG.warn("The edge has lost session {}; what was published until now may be missing in Kafka", clientId());
+            sessionsLost.increment();
+            receive();
+            subscribe();
+        }
+        wasConnected = true;
+        disconnected = null;
+    }
+
+    private void disconnected(MqttClientDisconnectedContext context) {
+        Throwable cause = context.getCause();
+        disconnected = MqttFailures.of(cause);
+        if (cause instanceof Mqtt5DisconnectException e
+                && e.getMqttMessage().getReasonCode() == Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER) {
+            end.complete("Another sink has taken over session " + clientId() + "; give each an --id of its own");
+        } else if (!wasConnected
+                && cause instanceof Mqtt5ConnAckException e
+                && REFUSALS.contains(e.getMqttMessage().getReasonCode())) {
+            end.complete("The " + edge() + " refused the connection: " + disconnected);
+        }
+        ((Mqtt5ClientDisconnectedContext) context)
+                .getReconnector()
+                .reconnect(!closing && !end.isDone())
+                .connect(connect)
+                // the library would subscribe without user properties: to what is outside, too
+                .resubscribeIfSessionExpired(false)
+                .delay(1, TimeUnit.SECONDS);
+    }
+
+    private void subscribe() {
+        unsubscribed = "is subscribing";
+        var unused = client.subscribe(subscribe).whenComplete(this::subscribed);
+    }
+
+    private void subscribed(@Nullable Mqtt5SubAck suback, @Nullable Throwable failure) {
+        if (failure == null) {
+            Optional.ofNullable(suback)
+                    .flatMap(Mqtt5SubAck::getReasonString)
+                    .ifPresent(warning -> LOG.warn("{}", warning));
+            unsubscribed = null;
+            return;
+        }
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        String refusal = "The " + edge() + " refused the subscription: " + MqttFailures.of(failure);
+        if (cause instanceof Mqtt5SubAckException e
+                && e.getMqttMessage().getReasonCodes().contains(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED)) {
+            // as while there is no resolver or no router
+            unsubscribed = refusal;
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> {
+                var unused = client.subscribe(subscribe).whenComplete(this::subscribed);
+            });
+        } else if (!(cause instanceof MqttSessionExpiredException) && !closing) {
+            end.complete(refusal);
+        }
+    }
+
+    String clientId() {
+        return client.getConfig().getClientIdentifier().orElseThrow().toString();
+    }
+
+    /** Whether the first connection found the session of an earlier run. */
+    boolean isResumed() {
+        return resumed;
+    }
+
+    Dependency dependency() {
+        return new Dependency(
+                "the " + edge(), () -> Stream.ofNullable(disconnected).toList());
+    }
+
+    /** Empty if it is connected and subscribed. */
+    Optional<String> notReady() {
+        return Optional.ofNullable(disconnected)
+                .map(cause -> "no connection to the " + edge() + ": " + cause)
+                .or(() -> Optional.ofNullable(unsubscribed));
+    }
+
+    private String edge() {
+        return "edge at " + client.getConfig().getServerHost() + ":"
+                + client.getConfig().getServerPort();
+    }
+
+    /** Disconnects, after the acknowledgements that are due. The session stays. */
+    @Override
+    public void close() {
+        closing = true;
+        client.disconnect()
+                .exceptionally(e -> null)
+                .completeOnTimeout(null, 5, TimeUnit.SECONDS)
+                .join();
+    }
+}

@@ -1,0 +1,135 @@
+package io.hereabouts.connect;
+
+import io.hereabouts.schemas.kafka.ConsumerLag;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicFollower;
+import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.ops.Dependency;
+import io.hereabouts.schemas.settings.InvalidSettingsException;
+import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.schemas.settings.StackSettings;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a user's Kafka topic as a member of a consumer group. It hands each batch to a {@link BatchPublisher} until
+ * that succeeds, and commits its offsets only then.
+ */
+final class Source implements Connector, TopicFollower.Task {
+
+    private static final int SESSION_TIMEOUT_MILLIS = 10_000;
+
+    private final SourceConfig config;
+    private final String group;
+    private final TopicReader reader;
+    private final BatchPublisher publisher;
+    private final SourceOffsets offsets;
+    private final TopicFollower follower;
+    private final CompletableFuture<String> end = new CompletableFuture<>();
+    private List<ConsumerRecord<byte[], byte[]>> batch = List.of();
+
+    private Source(SourceConfig config, String group, TopicReader reader, BatchPublisher publisher) {
+        this.config = config;
+        this.group = group;
+        this.reader = reader;
+        this.publisher = publisher;
+        this.offsets = new SourceOffsets(reader.consumer(), config.since());
+        this.follower = new TopicFollower(reader, this);
+    }
+
+    static Source launch(SourceConfig config, StackSettings settings, MeterRegistry metrics)
+            throws ConnectorException, InvalidSettingsException, InterruptedException {
+        if (config.registry() != null) {
+            config.registry().check();
+        }
+        KafkaConnection kafka = Settings.kafka(settings);
+        TopicCatalogue topics = Settings.topics(settings);
+        String group = topics.sourceGroups(config.topic()) + config.id();
+        Map<String, Object> consumer = kafka.committedConsumer("hereabouts-source");
+        consumer.put(ConsumerConfig.GROUP_ID_CONFIG, group);
+        // the partitions of a killed source wait this long
+        consumer.putIfAbsent(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MILLIS);
+        TopicReader reader = TopicReader.openUnfiltered(consumer);
+        try {
+            if (reader.consumer().partitionsFor(config.topic()).isEmpty()) {
+                throw new ConnectorException("Kafka topic " + config.topic() + " does not exist");
+            }
+            Source source = new Source(config, group, reader, new BatchPublisher(config, settings, metrics));
+            Gauge.builder(
+                            "hereabouts.source.lag",
+                            () -> ConsumerLag.of(reader.consumer().metrics(), config.topic()))
+                    .register(metrics);
+            reader.consumer().subscribe(List.of(config.topic()), source.offsets);
+            source.follower.start();
+            return source;
+        } catch (ConnectorException | InvalidSettingsException | RuntimeException e) {
+            reader.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public void poll() throws InterruptedException {
+        if (batch.isEmpty()) {
+            offsets.position();
+            batch = reader.poll();
+            publisher.add(batch);
+        }
+        publisher.flush();
+        batch.forEach(offsets::done);
+        batch = List.of();
+        offsets.commitIfDue();
+    }
+
+    @Override
+    public void onStop(@Nullable Throwable cause) {
+        try (publisher) {
+            offsets.commit();
+        } finally {
+            follower.dead().ifPresent(end::complete);
+        }
+    }
+
+    @Override
+    public String summary() {
+        return "Kafka topic " + config.topic() + " as consumer group " + group;
+    }
+
+    @Override
+    public List<Dependency> dependencies() {
+        return Stream.ofNullable(config.registry())
+                .map(RegistryClient::dependency)
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<String> end() {
+        return end.minimalCompletionStage();
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return follower.dead();
+    }
+
+    @Override
+    public List<String> notReady() {
+        List<String> outage = follower.notReady();
+        return outage.isEmpty() && !offsets.isAssigned() ? List.of("is joining consumer group " + group) : outage;
+    }
+
+    @Override
+    public void close() {
+        follower.close();
+    }
+}

@@ -1,0 +1,132 @@
+package io.hereabouts.connect;
+
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicAdmin;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The Kafka topic of a sink: checks or creates it, and knows which timestamps it takes and keeps. For one thread. */
+final class TargetTopic {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TargetTopic.class);
+
+    /** Kafka measures retention time from the timestamp, and would delete replayed history at once. */
+    private static final Map<String, String> RETENTION_BY_SIZE =
+            Map.of(TopicConfig.RETENTION_MS_CONFIG, "-1", TopicConfig.RETENTION_BYTES_CONFIG, String.valueOf(1L << 30));
+
+    private final String name;
+    private final long acceptedAge;
+    private final long retainedAge;
+    private boolean warned;
+
+    /** @param settings of the Kafka topic, as far as they are known */
+    TargetTopic(String name, Map<String, String> settings) {
+        this.name = name;
+        this.acceptedAge = millis(settings, TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG);
+        boolean expires = "CreateTime".equals(settings.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG))
+                && settings.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
+                        .contains(TopicConfig.CLEANUP_POLICY_DELETE);
+        this.retainedAge = expires ? millis(settings, TopicConfig.RETENTION_MS_CONFIG) : Long.MAX_VALUE;
+    }
+
+    private static long millis(Map<String, String> settings, String key) {
+        long millis = Long.parseLong(settings.getOrDefault(key, "-1"));
+        return millis < 0 ? Long.MAX_VALUE : millis;
+    }
+
+    /** @throws ConnectorException if it is missing and not to be created, or a running source reads it */
+    static TargetTopic open(KafkaConnection kafka, TopicCatalogue topics, String name, boolean create)
+            throws ConnectorException, InterruptedException {
+        try (Admin admin = Admin.create(kafka.base("hereabouts-sink"));
+                TopicAdmin topicAdmin = new TopicAdmin(kafka, topics)) {
+            refuseLoop(admin, topics, name);
+            if (topicAdmin.partitionsOf(name).isPresent()) {
+                return new TargetTopic(name, settings(admin, name));
+            }
+            if (!create) {
+                throw new ConnectorException("Kafka topic " + name + " does not exist; create it, or add --create");
+            }
+            create(
+                    admin,
+                    new NewTopic(name, topics.partitions(), topics.replicationFactor()).configs(RETENTION_BY_SIZE));
+            return new TargetTopic(name, RETENTION_BY_SIZE);
+        } catch (ExecutionException e) {
+            throw new ConnectorException("Kafka topic " + name + " cannot be used: " + e.getMessage());
+        }
+    }
+
+    private static void refuseLoop(Admin admin, TopicCatalogue topics, String name)
+            throws ConnectorException, InterruptedException, ExecutionException {
+        for (GroupListing group : admin.listGroups().valid().get()) {
+            if (group.groupId().startsWith(topics.sourceGroups(name))
+                    && group.groupState().orElse(GroupState.EMPTY) != GroupState.EMPTY) {
+                throw new ConnectorException(
+                        "Kafka topic " + name + " is the input of a running source (consumer group " + group.groupId()
+                                + "), so the sink would write to its own input; choose another --to");
+            }
+        }
+    }
+
+    private static void create(Admin admin, NewTopic topic) throws InterruptedException, ExecutionException {
+        try {
+            admin.createTopics(List.of(topic)).all().get();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof TopicExistsException)) {
+                throw e;
+            }
+        }
+    }
+
+    /** Empty without the permission to read them, which writing does not need. */
+    private static Map<String, String> settings(Admin admin, String name)
+            throws InterruptedException, ExecutionException {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        try {
+            return admin.describeConfigs(List.of(resource)).all().get().values().stream()
+                    .map(Config::entries)
+                    .flatMap(entries -> entries.stream().filter(entry -> entry.value() != null))
+                    .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AuthorizationException) {
+                return Map.of();
+            }
+            throw e;
+        }
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** The event time, or now if Kafka could refuse that; milliseconds since 1970. Warns once if retention is shorter. */
+    long timestamp(long eventTime, long now) {
+        if (eventTime < 0 || eventTime > now || now - eventTime >= acceptedAge) {
+            return now;
+        }
+        if (now - eventTime > retainedAge && !warned) {
+            warned = true;
+            LOG.warn(
+                    "Event time {} is older than retention.ms of Kafka topic {}, so Kafka may delete such records at once;"
+                            + " raise it, or set message.timestamp.type=LogAppendTime",
+                    Instant.ofEpochMilli(eventTime),
+                    name);
+        }
+        return eventTime;
+    }
+}
