@@ -16,15 +16,5 @@
       <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-replay</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

@@ -15,6 +15,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.StringWriter;
@@ -28,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -144,6 +147,46 @@ class CommandsIT {
         assertThat(kafka("topics", "expand", "--partitions", "13").code())
                 .as("nothing left to do")
                 .isZero();
+    }
+
+    /** {@link ConnectIT} has the rest. */
+    @Test
+    @Order(41)
+    void shouldCarryARecordFromASourceToASink() throws Exception {
+        Files.writeString(directory.resolve("keyed.json"), "{\"entity\": \"{kafka.key}\", \"topic\": \"a/kafka\"}");
+        Files.writeString(directory.resolve("records"), "d2={\"n\": 2}\nd1={\"n\": 1}\n");
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            StringWriter out = new StringWriter();
+            for (String command : List.of(
+                    "sink --to out -t a/kafka --neighborhood " + path("near.json") + " -p " + stack.mqttPort(),
+                    "source --from in --mapping " + path("keyed.json"))) {
+                String[] args = (command + " --create --kafka " + stack.kafkaServers()).split(" ", -1);
+                threads.execute(() -> CommandResult.of(out, out, args));
+            }
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(out.toString()).contains("sink ready", "source ready"));
+
+            Command.run(List.of("kcat", "-b", stack.kafkaServers(), "-P", "-t", "in", "-K=", "-l", path("records")))
+                    .requireSuccess();
+
+            assertThat(Command.run(List.of(
+                                    "timeout",
+                                    "60",
+                                    "kcat",
+                                    "-q",
+                                    "-b",
+                                    stack.kafkaServers(),
+                                    "-C",
+                                    "-t",
+                                    "out",
+                                    "-K=",
+                                    "-c1"))
+                            .output())
+                    .isEqualTo("d1={\"n\": 1}");
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     private static void assertUsage(CommandResult result, String why) {

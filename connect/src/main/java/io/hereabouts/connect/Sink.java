@@ -80,10 +80,10 @@ final class Sink implements Connector {
         if (registry != null) {
             registry.check();
         }
-        TargetTopic target = TargetTopic.open(kafka, topics, config.topic(), config.create());
+        TargetTopic target = TargetTopic.open(config.topic(), kafka, topics);
         int schemaId = registry == null
                 ? SchemaIds.ENVELOPE
-                : registry.register(config.topic() + "-value", Envelope.getClassSchema());
+                : registry.register(target.name() + "-value", Envelope.getClassSchema());
         SinkRecords records = new SinkRecords(
                 target, config.format(), schemaId, config.subscriber().names());
         Sink sink = new Sink(config, records, kafka, topics, metrics);

@@ -14,17 +14,10 @@ import org.jspecify.annotations.Nullable;
  * A subscription that is to be written to a user's Kafka topic. For one launch.
  *
  * @param id a sink resumes the session of the last one with the same id and topic filters
- * @param topic the Kafka topic
- * @param create whether it is created if it is missing
  * @param registry where the schema of {@link Format#AVRO} is registered; null to write its fixed id
  */
 public record SinkConfig(
-        String id,
-        Subscriber subscriber,
-        String topic,
-        boolean create,
-        Format format,
-        @Nullable RegistryClient registry)
+        String id, Subscriber subscriber, UserTopic topic, Format format, @Nullable RegistryClient registry)
         implements ConnectorConfig {
 
     /** What the value of a record is. */

@@ -123,7 +123,7 @@ final class SinkSession implements AutoCloseable {
         return Mqtt5Subscribe.builder()
                 .addSubscriptions(given.getSubscriptions().stream().map(subscription -> subscription
                         .extend()
-.topicFilter(subscription.getTopicFilter())
+                        .topicFilter(subscription.getTopicFilter())
                         .qos(MqttQos.AT_LEAST_ONCE)
                         .retainHandling(Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST)
                         .build()))

@@ -54,28 +54,23 @@ final class Source implements Connector, TopicFollower.Task {
         }
         KafkaConnection kafka = Settings.kafka(settings);
         TopicCatalogue topics = Settings.topics(settings);
-        String group = topics.sourceGroups(config.topic()) + config.id();
+        config.topic().require(kafka, topics);
+        String topic = config.topic().name();
+        String group = topics.sourceGroups(topic) + config.id();
         Map<String, Object> consumer = kafka.committedConsumer("hereabouts-source");
         consumer.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         // the partitions of a killed source wait this long
         consumer.putIfAbsent(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MILLIS);
+        BatchPublisher publisher = new BatchPublisher(config, settings, metrics);
         TopicReader reader = TopicReader.openUnfiltered(consumer);
-        try {
-            if (reader.consumer().partitionsFor(config.topic()).isEmpty()) {
-                throw new ConnectorException("Kafka topic " + config.topic() + " does not exist");
-            }
-            Source source = new Source(config, group, reader, new BatchPublisher(config, settings, metrics));
-            Gauge.builder(
-                            "hereabouts.source.lag",
-                            () -> ConsumerLag.of(reader.consumer().metrics(), config.topic()))
-                    .register(metrics);
-            reader.consumer().subscribe(List.of(config.topic()), source.offsets);
-            source.follower.start();
-            return source;
-        } catch (ConnectorException | InvalidSettingsException | RuntimeException e) {
-            reader.close();
-            throw e;
-        }
+        Source source = new Source(config, group, reader, publisher);
+        Gauge.builder(
+                        "hereabouts.source.lag",
+                        () -> ConsumerLag.of(reader.consumer().metrics(), topic))
+                .register(metrics);
+        reader.consumer().subscribe(List.of(topic), source.offsets);
+        source.follower.start();
+        return source;
     }
 
     @Override
@@ -102,7 +97,7 @@ final class Source implements Connector, TopicFollower.Task {
 
     @Override
     public String summary() {
-        return "Kafka topic " + config.topic() + " as consumer group " + group;
+        return "Kafka topic " + config.topic().name() + " as consumer group " + group;
     }
 
     @Override

@@ -11,14 +11,13 @@ import org.jspecify.annotations.Nullable;
  * A user's Kafka topic whose records are to become publications.
  *
  * @param id sources of one Kafka topic with the same id are a consumer group
- * @param topic the Kafka topic
  * @param mapping from {@link Mapping#parseForRecords}
  * @param since the record timestamp at which to begin, unless the group has begun there already; null to go on from its
  *     committed offsets, or else from the beginning
  * @param registry null if all values are plain JSON
  */
 public record SourceConfig(
-        String id, String topic, Mapping mapping, @Nullable Instant since, @Nullable RegistryClient registry)
+        String id, UserTopic topic, Mapping mapping, @Nullable Instant since, @Nullable RegistryClient registry)
         implements ConnectorConfig {
 
     @Override

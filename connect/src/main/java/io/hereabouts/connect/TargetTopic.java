@@ -1,7 +1,6 @@
 package io.hereabouts.connect;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Instant;
 import java.util.List;
@@ -12,23 +11,17 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Kafka topic of a sink: checks or creates it, and knows which timestamps it takes and keeps. For one thread. */
+/** The Kafka topic of a sink, and which timestamps it takes and keeps. For one thread. */
 final class TargetTopic {
 
     private static final Logger LOG = LoggerFactory.getLogger(TargetTopic.class);
-
-    /** Kafka measures retention time from the timestamp, and would delete replayed history at once. */
-    private static final Map<String, String> RETENTION_BY_SIZE =
-            Map.of(TopicConfig.RETENTION_MS_CONFIG, "-1", TopicConfig.RETENTION_BYTES_CONFIG, String.valueOf(1L << 30));
 
     private final String name;
     private final long acceptedAge;
@@ -51,23 +44,14 @@ final class TargetTopic {
     }
 
     /** @throws ConnectorException if it is missing and not to be created, or a running source reads it */
-    static TargetTopic open(KafkaConnection kafka, TopicCatalogue topics, String name, boolean create)
+    static TargetTopic open(UserTopic topic, KafkaConnection kafka, TopicCatalogue topics)
             throws ConnectorException, InterruptedException {
-        try (Admin admin = Admin.create(kafka.base("hereabouts-sink"));
-                TopicAdmin topicAdmin = new TopicAdmin(kafka, topics)) {
-            refuseLoop(admin, topics, name);
-            if (topicAdmin.partitionsOf(name).isPresent()) {
-                return new TargetTopic(name, settings(admin, name));
-            }
-            if (!create) {
-                throw new ConnectorException("Kafka topic " + name + " does not exist; create it, or add --create");
-            }
-            create(
-                    admin,
-                    new NewTopic(name, topics.partitions(), topics.replicationFactor()).configs(RETENTION_BY_SIZE));
-            return new TargetTopic(name, RETENTION_BY_SIZE);
+        try (Admin admin = Admin.create(kafka.base("hereabouts-sink"))) {
+            refuseLoop(admin, topics, topic.name());
+            boolean created = topic.require(kafka, topics);
+            return new TargetTopic(topic.name(), created ? Map.of() : settings(admin, topic.name()));
         } catch (ExecutionException e) {
-            throw new ConnectorException("Kafka topic " + name + " cannot be used: " + e.getMessage());
+            throw topic.unusable(e);
         }
     }
 
@@ -79,16 +63,6 @@ final class TargetTopic {
                 throw new ConnectorException(
                         "Kafka topic " + name + " is the input of a running source (consumer group " + group.groupId()
                                 + "), so the sink would write to its own input; choose another --to");
-            }
-        }
-    }
-
-    private static void create(Admin admin, NewTopic topic) throws InterruptedException, ExecutionException {
-        try {
-            admin.createTopics(List.of(topic)).all().get();
-        } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof TopicExistsException)) {
-                throw e;
             }
         }
     }

@@ -5,6 +5,7 @@ import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.run.ComponentProcess;
 import io.hereabouts.connect.ConnectorConfig;
 import io.hereabouts.connect.RegistryClient;
+import io.hereabouts.connect.UserTopic;
 import io.hereabouts.launcher.Component;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.settings.Settings;
@@ -27,6 +28,9 @@ abstract class ConnectorCommand implements Callable<Integer> {
 
     @Mixin
     private SettingsOptions options;
+
+    @Option(names = "--create", description = "create the Kafka topic if it is missing")
+    private boolean create;
 
     @Option(
             names = "--registry",
@@ -64,11 +68,11 @@ abstract class ConnectorCommand implements Callable<Integer> {
     }
 
     /** Throws unless it can be a Kafka topic of the user's. */
-    static String userTopic(String option, String name, TopicCatalogue topics, String otherwise) throws InputException {
+    UserTopic userTopic(String option, String name, TopicCatalogue topics, String otherwise) throws InputException {
         if (topics.reserves(name(option, name))) {
             throw new InputException(option + " " + name + ": Kafka topics under topics.prefix '" + topics.prefix()
                     + "' are Hereabouts' own, so " + otherwise + "; choose another");
         }
-        return name;
+        return new UserTopic(name, create);
     }
 }

@@ -7,6 +7,7 @@ import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.connect.ConnectorConfig;
 import io.hereabouts.connect.SinkConfig;
 import io.hereabouts.connect.SinkConfig.Format;
+import io.hereabouts.connect.UserTopic;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,9 +26,6 @@ public final class SinkCommand extends ConnectorCommand {
 
     @Option(names = "--to", required = true, paramLabel = "TOPIC", description = "the Kafka topic")
     private String topic = "";
-
-    @Option(names = "--create", description = "create the Kafka topic if it is missing")
-    private boolean create;
 
     @Option(
             names = "--format",
@@ -49,7 +47,7 @@ public final class SinkCommand extends ConnectorCommand {
 
     @Override
     ConnectorConfig config(TopicCatalogue topics) throws InputException {
-        userTopic("--to", topic, topics, "the sink would write to its own input");
+        UserTopic target = userTopic("--to", topic, topics, "the sink would write to its own input");
         if (format != Format.AVRO && spec.commandLine().getParseResult().hasMatchedOption("--registry")) {
             throw new InputException("--registry: expected --format avro with it");
         }
@@ -61,8 +59,7 @@ public final class SinkCommand extends ConnectorCommand {
         return new SinkConfig(
                 id == null ? topic : name("--id", id),
                 subscriber,
-                topic,
-                create,
+                target,
                 format,
                 format == Format.AVRO ? registry() : null);
     }

@@ -3,6 +3,7 @@ package io.hereabouts.cli.connect;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.connect.ConnectorConfig;
 import io.hereabouts.connect.SourceConfig;
+import io.hereabouts.connect.UserTopic;
 import io.hereabouts.replay.EventWindow;
 import io.hereabouts.replay.InvalidMappingException;
 import io.hereabouts.replay.Mapping;
@@ -50,7 +51,7 @@ public final class SourceCommand extends ConnectorCommand {
 
     @Override
     ConnectorConfig config(TopicCatalogue topics) throws InputException {
-        userTopic("--from", topic, topics, "the source would read its own output");
+        UserTopic input = userTopic("--from", topic, topics, "the source would read its own output");
         Mapping read = mapping();
         String time = since;
         Instant from = time == null
@@ -59,7 +60,7 @@ public final class SourceCommand extends ConnectorCommand {
                         "--since: ",
                         () -> Instant.ofEpochMilli(
                                 EventWindow.ALL.from(time, read).from()));
-        return new SourceConfig(name("--id", id), topic, read, from, registry());
+        return new SourceConfig(name("--id", id), input, read, from, registry());
     }
 
     private Mapping mapping() throws InputException {

@@ -291,6 +291,11 @@ final class SimulatedClient {
         }
 
         @Override
+        public boolean wantsEventTimes() {
+            return false;
+        }
+
+        @Override
         public long maxPacketBytes() {
             return Long.MAX_VALUE;
         }

@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             DevicesBenchmark.class,
             ListingBenchmark.class,
             BacklogBenchmark.class,
+            ConnectBenchmark.class,
             FloodBenchmark.class,
             BerlinBenchmark.class,
             AlternativesBenchmark.class

@@ -163,6 +163,25 @@ final class StackFixture implements AutoCloseable {
                 "mqtt://" + LOOPBACK + ":" + uplinkPort)));
     }
 
+    /** Starts a sink at the edge, as {@link Processes#sink}. */
+    ChildProcess sink(String topic, String topicFilter, String descriptor)
+            throws MeasurementException, InterruptedException {
+        progress.line("starting a sink");
+        return keep(Processes.sink(topic, edge, topicFilter, descriptor, onAnyHttpPort()));
+    }
+
+    /** Starts a source, as {@link Processes#source}. */
+    ChildProcess source(String topic, String mapping) throws MeasurementException, InterruptedException {
+        progress.line("starting a source");
+        return keep(Processes.source(topic, mapping, onAnyHttpPort()));
+    }
+
+    private Map<String, String> onAnyHttpPort() {
+        Map<String, String> own = new HashMap<>(settings);
+        own.put("http.port", "0");
+        return own;
+    }
+
     /** Starts a broker without the bridge, which keeps sessions in memory. */
     MqttAddress plainBroker() throws MeasurementException, InterruptedException {
         progress.line("starting a plain broker");

@@ -1,12 +1,21 @@
 package io.hereabouts.perf.harness;
 
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.PlainBroker;
+import io.hereabouts.connect.ConnectorConfig;
+import io.hereabouts.connect.SinkConfig;
+import io.hereabouts.connect.SourceConfig;
+import io.hereabouts.connect.UserTopic;
 import io.hereabouts.launcher.Component.Kind;
 import io.hereabouts.launcher.EmbeddedKafka;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.replay.Mapping;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.ops.OpsAddress;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.ProcessHealth;
@@ -88,6 +97,39 @@ enum Component {
                     part,
                     Map.of("http", part.httpPort(), "mqtt", part.mqttPort().orElse(0)));
         }
+    },
+
+    /** A sink of raw payloads; arguments: Kafka topic, host and port of an edge, topic filter, descriptor, settings. */
+    SINK {
+        @Override
+        Running start(List<String> arguments) throws Exception {
+            UserPropertyNames names = UserPropertyNames.DEFAULT;
+            SinkConfig.Subscriber subscriber = new SinkConfig.Subscriber(
+                    Mqtt5Client.builder().serverHost(arguments.get(1)).serverPort(Integer.parseInt(arguments.get(2))),
+                    Mqtt5Connect.builder().build(),
+                    Mqtt5Subscribe.builder()
+                            .topicFilter(arguments.get(3))
+                            .userProperties()
+                            .add(names.neighborhood(), arguments.get(4))
+                            .applyUserProperties()
+                            .build(),
+                    names);
+            UserTopic topic = new UserTopic(arguments.get(0), /* create= */ true);
+            return connector(
+                    new SinkConfig(topic.name(), subscriber, topic, SinkConfig.Format.RAW, null),
+                    arguments.subList(5, arguments.size()));
+        }
+    },
+
+    /** A source of JSON; arguments: Kafka topic, mapping, settings. */
+    SOURCE {
+        @Override
+        Running start(List<String> arguments) throws Exception {
+            UserTopic topic = new UserTopic(arguments.get(0), /* create= */ true);
+            return connector(
+                    new SourceConfig("perf", topic, Mapping.parseForRecords(arguments.get(1)), null, null),
+                    arguments.subList(2, arguments.size()));
+        }
     };
 
     static final String LOOPBACK = "127.0.0.1";
@@ -96,6 +138,12 @@ enum Component {
     record Running(AutoCloseable part, Map<String, ?> endpoints) {}
 
     abstract Running start(List<String> arguments) throws Exception;
+
+    private static Running connector(ConnectorConfig config, List<String> settings) throws Exception {
+        io.hereabouts.launcher.Component part =
+                io.hereabouts.launcher.Component.start(config, settings(settings), waits -> {});
+        return new Running(part, Map.of("http", part.httpPort()));
+    }
 
     private static StackSettings settings(List<String> arguments) throws InvalidSettingsException {
         return Settings.load(Optional.empty(), ParentProcess.parseSettings(arguments), System.getenv());

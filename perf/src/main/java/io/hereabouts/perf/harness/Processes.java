@@ -1,6 +1,7 @@
 package io.hereabouts.perf.harness;
 
 import io.hereabouts.launcher.Component.Kind;
+import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
 import java.io.UncheckedIOException;
@@ -79,6 +80,22 @@ public final class Processes {
             throws MeasurementException, InterruptedException {
         Jvm jvm = measured(Component.EDGE).arguments(id).settings(settings);
         return environment ? awaitReady(jvm::start) : startIsolated(jvm);
+    }
+
+    /** A sink that creates its Kafka topic, and writes the raw payloads of a neighborhood to it. */
+    public static ChildProcess sink(
+            String topic, MqttAddress edge, String topicFilter, String descriptor, Map<String, String> settings)
+            throws MeasurementException, InterruptedException {
+        return startIsolated(measured(Component.SINK)
+                .arguments(topic, edge.host(), edge.port(), topicFilter, descriptor)
+                .settings(settings));
+    }
+
+    /** A source that creates its Kafka topic. */
+    public static ChildProcess source(String topic, String mapping, Map<String, String> settings)
+            throws MeasurementException, InterruptedException {
+        return startIsolated(
+                measured(Component.SOURCE).arguments(topic, mapping).settings(settings));
     }
 
     /** A new process in the place of one that has ended. */

@@ -1,0 +1,185 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Jvm;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/** A stack with the {@link SampleWorld}, and sinks and sources as processes that a user has started. */
+final class ConnectStack implements AutoCloseable {
+
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private static final Pattern READY = Pattern.compile("(?m)^\\w+ ready: .*http://127.0.0.1:(\\d+)$");
+
+    private final Started started = new Started();
+    private final Started processes = new Started();
+    private final Path directory;
+    private final EmbeddedStack stack;
+    private final KafkaConnection kafka;
+    private final Admin admin;
+    private final KafkaProducer<byte[], byte[]> producer;
+
+    ConnectStack(Path directory) throws Exception {
+        this.directory = directory;
+        Map<String, String> settings = Map.of("data", path("data"), "kafka.port", "0", "mqtt.port", "0");
+        this.stack = started.add(
+                EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry()));
+        this.kafka = stack.wiring().kafka();
+        this.admin = started.add(Admin.create(kafka.base("test")));
+        Map<String, Object> oneInFlight = kafka.producer("test");
+        oneInFlight.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
+        this.producer = started.add(new KafkaProducer<>(oneInFlight));
+        SampleWorld.write(directory);
+        succeed("world", "import", path("world.geojson"), "--category-property", "kind");
+    }
+
+    String path(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    String file(String name, String content) throws IOException {
+        return Files.writeString(directory.resolve(name), content).toString();
+    }
+
+    int mqttPort() {
+        return stack.mqttPort();
+    }
+
+    /** Runs a command that ends by itself. */
+    CommandResult run(String... args) {
+        return CommandResult.of(args, connection(args).toArray(String[]::new));
+    }
+
+    void succeed(String... args) {
+        CommandResult result = run(args);
+        assertThat(result.code()).as(result.err()).isZero();
+    }
+
+    private List<String> connection(String... args) {
+        List<String> options = new ArrayList<>(List.of("--kafka", stack.kafkaServers()));
+        if (args[0].equals("sink") && !List.of(args).contains("-p")) {
+            options.addAll(List.of("-p", String.valueOf(mqttPort())));
+        }
+        return options;
+    }
+
+    /** Starts a sink or a source, and waits until it is ready. */
+    ChildProcess start(String... args) {
+        return ready(Jvm.of(args[0], Hereabouts.class)
+                .small(256)
+                .arguments((Object[]) args)
+                .arguments(connection(args).toArray())
+                .start());
+    }
+
+    ChildProcess restart(ChildProcess ended) {
+        return ready(ended.restart());
+    }
+
+    private ChildProcess ready(ChildProcess process) {
+        processes.add(process);
+        await().atMost(TIMEOUT).until(() -> READY.matcher(process.output()).find() || !process.isAlive());
+        assertThat(process.output()).containsPattern(READY);
+        return process;
+    }
+
+    static Http http(ChildProcess process) {
+        Matcher ready = READY.matcher(process.output());
+        assertThat(ready.find()).isTrue();
+        return new Http(Integer.parseInt(ready.group(1)));
+    }
+
+    static void awaitMetric(ChildProcess process, String name, double value) {
+        Http http = http(process);
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(http.metrics()).containsEntry(name, value));
+    }
+
+    /** Kills the sinks and sources. */
+    void killAll() {
+        processes.close();
+    }
+
+    void create(String topic, int partitions, Map<String, String> settings) throws Exception {
+        admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 1).configs(settings)))
+                .all()
+                .get();
+    }
+
+    void produce(List<ProducerRecord<byte[], byte[]>> records) throws Exception {
+        for (var written : records.stream().map(producer::send).toList()) {
+            written.get();
+        }
+    }
+
+    /** What kcat prints. */
+    String kcat(String... args) {
+        List<String> command = new ArrayList<>(List.of("kcat", "-q", "-b", stack.kafkaServers()));
+        command.addAll(List.of(args));
+        return Command.run(command).requireSuccess();
+    }
+
+    List<ConsumerRecord<byte[], byte[]>> records(String topic) {
+        List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+        try (TopicReader reader = TopicReader.open(kafka.consumer("test"))) {
+            reader.assign(topic).readToEnd(records::add);
+        }
+        return records;
+    }
+
+    /** The records, once there are at least so many. */
+    List<ConsumerRecord<byte[], byte[]>> awaitRecords(String topic, int count) {
+        return await().atMost(TIMEOUT).until(() -> records(topic), records -> records.size() >= count);
+    }
+
+    /** The dead letters that name this Kafka topic. */
+    List<ConsumerRecord<byte[], byte[]>> deadLetters(String topic) {
+        return records(stack.wiring().topics().deadLetters()).stream()
+                .filter(letter -> header(letter, "source-topic").equals(topic))
+                .toList();
+    }
+
+    static String header(ConsumerRecord<byte[], byte[]> record, String name) {
+        return text(record.headers().lastHeader(name).value());
+    }
+
+    static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void close() {
+        killAll();
+        started.close();
+    }
+}
