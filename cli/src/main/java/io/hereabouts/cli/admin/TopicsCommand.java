@@ -20,15 +20,12 @@ import picocli.CommandLine.Spec;
 /** {@code topics}: what Kafka topics there should be. */
 @Command(
         name = "topics",
-        mixinStandardHelpOptions = true,
         description = "Creates and checks the Kafka topics, and adds partitions.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {TopicsCommand.Init.class, TopicsCommand.Check.class, TopicsExpandCommand.class})
 public final class TopicsCommand {
 
     @Command(
             name = "init",
-            mixinStandardHelpOptions = true,
             description =
                     "Creates the Kafka topics that are missing; exit code 1 if one that exists is not as it should be.")
     static final class Init implements Callable<Integer> {
@@ -39,7 +36,7 @@ public final class TopicsCommand {
         @Option(
                 names = "--partitions",
                 paramLabel = "N",
-                description = "of publications and filters; default: topics.partitions")
+                description = "number of partitions of publications and filters; default: topics.partitions")
         private int partitions;
 
         @Mixin
@@ -65,7 +62,6 @@ public final class TopicsCommand {
 
     @Command(
             name = "check",
-            mixinStandardHelpOptions = true,
             description = {
                 "Compares the Kafka topics with what they should be; exit code 1 if one differs.",
                 "Warns on standard error of settings that can lose acknowledged data."
@@ -78,17 +74,13 @@ public final class TopicsCommand {
         @Mixin
         private Findings findings;
 
-        @Spec
-        private CommandSpec spec;
-
         @Override
         public Integer call() throws Exception {
             StackSettings settings = options.load();
             TopicCatalogue topics = Settings.topics(settings);
             Connections.kafka(settings);
             try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics)) {
-                Durability.warnings(Settings.kafka(settings), topics)
-                        .forEach(line -> spec.commandLine().getErr().println("warning: " + line));
+                Durability.warnings(Settings.kafka(settings), topics).forEach(findings::warn);
                 return report(admin.check(admin.currentCatalogue().fixed()), findings);
             }
         }
