@@ -1,12 +1,12 @@
 package io.hereabouts.replay;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.topic.TopicName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -18,16 +18,11 @@ final class PublicationIds {
 
     private static final int BYTES = 16;
 
-    private final MessageDigest sha256;
+    private final MessageDigest sha256 = Sha256.newDigest();
     private final byte[] fileName;
 
     PublicationIds(Path file) {
         this.fileName = FileColumns.bareName(file).getBytes(StandardCharsets.UTF_8);
-        try {
-            this.sha256 = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 
     String of(long lineNumber, EntityId entity, TopicName topic, byte[] line) {
