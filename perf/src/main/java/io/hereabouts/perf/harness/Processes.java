@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Starts brokers and components as child processes. Unless it says otherwise, a method returns when the process is ready; the process ends on
- * {@link ChildProcess#stop}, or with this JVM. Endpoints are named {@code kafka}, {@code mqtt} and {@code http}.
+ * Starts brokers and components as child processes. Unless it says otherwise, a method returns when the process is
+ * ready; the process ends on {@link ChildProcess#stop}, or with this JVM. Endpoints are named {@code kafka},
+ * {@code mqtt} and {@code http}.
  */
 public final class Processes {
 

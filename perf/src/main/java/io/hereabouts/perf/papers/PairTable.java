@@ -16,8 +16,8 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
 /**
- * The second way of spaPS, here only to be compared with: pairs of neighborhood and entity in a table of the database, a
- * B-tree on either column, one prepared statement for each publication.
+ * The second way of spaPS, here only to be compared with: pairs of neighborhood and entity in a table of the database,
+ * a B-tree on either column, one prepared statement for each publication.
  */
 final class PairTable implements FilterMapping {
 

@@ -63,7 +63,7 @@ class FitTest {
         assertThat(line.intercept()).isCloseTo(5, within(1e-6));
         assertThat(line.slope()).isCloseTo(0.01, within(1e-9));
         assertThat(log.slope()).isCloseTo(0.5, within(1e-9));
-        assertThat(log.intercept() + log.slope() * log.shape().of(Math.E)).isCloseTo(1.5, within(1e-9));
+        assertThat(log.intercept()).isCloseTo(1, within(1e-9));
     }
 
     @Test

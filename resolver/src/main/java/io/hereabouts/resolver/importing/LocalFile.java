@@ -6,8 +6,10 @@ import java.util.List;
 /** A {@link WorldFile} in the file system. */
 public interface LocalFile extends WorldFile {
 
+    /** Where it is. */
     Path file();
 
+    /** How its features become entities. */
     ImportRules rules();
 
     @Override

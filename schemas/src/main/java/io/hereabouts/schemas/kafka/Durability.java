@@ -49,8 +49,8 @@ public final class Durability {
     }
 
     /**
-     * A line for each such setting, with its effect and the remedy; empty if there is none. What Kafka does not disclose
-     * is a warning, too.
+     * A line for each such setting, with its effect and the remedy; empty if there is none. What Kafka does not
+     * disclose is a warning, too.
      */
     public static List<String> warnings(KafkaConnection kafka, TopicCatalogue catalogue) throws InterruptedException {
         List<String> warnings = new ArrayList<>(ignoredSettings(kafka));
@@ -91,8 +91,8 @@ public final class Durability {
         if (brokers.size() == 1) {
             lines.add("Kafka has one broker: acknowledged data is lost with its disk; use three in production");
         } else if (catalogue.replicationFactor() == 1) {
-            lines.add(
-                    "topics.replication is 1: a new Kafka topic, as of a new edge, is lost with one broker; set it to 3");
+            lines.add("topics.replication is 1: each Kafka topic created from now on is lost with one broker;"
+                    + " set it to 3");
         }
         topicsByWarning.forEach((warning, names) -> lines.add(String.join(", ", names) + ": " + warning));
         return lines;
@@ -153,8 +153,8 @@ public final class Durability {
         if (value(config, UNCLEAN_ELECTION).equals("true")) {
             warn(
                     topic,
-                    UNCLEAN_ELECTION
-                            + " is true: a replica that lacks acknowledged writes can become the leader; set it to false");
+                    UNCLEAN_ELECTION + " is true: a replica that lacks acknowledged writes can become the leader;"
+                            + " set it to false");
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.Map;
  */
 public record KafkaSecurity(Path clientFile, Map<String, String> brokerSettings) {
 
+    /** Of the only user, {@code hereabouts}. */
     public static final String PASSWORD = "open-sesame";
 
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 final class ChangeHistory {
 
     /**
-     * So many versions are kept although they have been read, for another reader. A small change takes about a kilobyte,
-     * and each {@link #await} looks at all.
+     * So many versions are kept although they have been read, for another reader. A small change takes about a
+     * kilobyte, and each {@link #await} looks at all.
      */
     static final int READ_VERSIONS = 1_000;
 
