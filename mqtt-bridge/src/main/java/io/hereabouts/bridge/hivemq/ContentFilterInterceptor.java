@@ -1,11 +1,14 @@
 package io.hereabouts.bridge.hivemq;
 
+import com.hivemq.extension.sdk.api.async.Async;
+import com.hivemq.extension.sdk.api.async.TimeoutFallback;
 import com.hivemq.extension.sdk.api.client.ClientContext;
 import com.hivemq.extension.sdk.api.interceptor.publish.PublishOutboundInterceptor;
 import com.hivemq.extension.sdk.api.interceptor.publish.parameter.PublishOutboundInput;
 import com.hivemq.extension.sdk.api.interceptor.publish.parameter.PublishOutboundOutput;
 import com.hivemq.extension.sdk.api.packets.general.Qos;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
+import io.hereabouts.bridge.delivery.Outbox;
 import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.TimeBudget;
@@ -17,6 +20,7 @@ import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -33,9 +37,12 @@ import java.util.stream.Stream;
  * Applies a client's content filters to the messages that HiveMQ delivers itself: those without entity and location.
  * HiveMQ has a subscription with nothing but a content filter under its plain topic filter, and each copy is tested on
  * its way out. A named subscription gets a copy of its own, which passes HiveMQ's queue again and then gets its prefix.
- * The interceptor is added only to connections that need it. Thread-safe.
+ * What was queued for a subscription that HiveMQ no longer has is dropped, because its content filter is unknown. The
+ * interceptor is added only to the connections of a session that has, or had, such a subscription. Thread-safe.
  */
 final class ContentFilterInterceptor implements PublishOutboundInterceptor {
+
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
     private final EdgeRuntime runtime;
     private final HiveMqBroker broker;
@@ -46,7 +53,7 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
     /** Those that HiveMQ may have already, and send retained messages for, while the edge does not serve them yet. */
     private final List<Subscription> requested = new CopyOnWriteArrayList<>();
 
-    /** Empty unless one of the client's has nothing but a content filter. */
+    /** Those that HiveMQ delivers to; empty until this is installed. */
     private volatile List<Subscription> served = List.of();
 
     private final AtomicBoolean installed = new AtomicBoolean();
@@ -56,6 +63,11 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
         this.broker = broker;
         this.client = client;
         this.context = context;
+    }
+
+    /** HiveMQ has a session from before, and may have queued messages for it. To be called before it is prepared. */
+    void resumed() {
+        broker.ifFiltered(client, this::install);
     }
 
     /** A SUBSCRIBE asks for it; {@link #answered} has to follow. */
@@ -83,9 +95,10 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
         List<Subscription> before = served;
         List<Subscription> now =
                 table.ofClient(client).stream().filter(each -> !each.isHidden()).toList();
-        boolean filters = now.stream().anyMatch(each -> each.constraint().isContentOnly());
-        if (filters) {
+        if (now.stream().anyMatch(each -> each.constraint().isContentOnly())) {
             install();
+        } else if (!installed.get()) {
+            return CompletableFuture.completedStage(null);
         }
         Set<String> kept = Stream.concat(now.stream(), requested.stream())
                 .map(Subscription::brokerFilter)
@@ -94,16 +107,12 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
                 .filter(each -> !kept.contains(each.brokerFilter()))
                 .toList();
         // until HiveMQ has dropped them, what it sends for them is still tested
-        served = filters || !gone.isEmpty()
-                ? Stream.concat(now.stream(), gone.stream()).toList()
-                : List.of();
-        List<Subscription> meanwhile = served;
+        List<Subscription> meanwhile =
+                Stream.concat(now.stream(), gone.stream()).toList();
+        served = meanwhile;
         return broker.unsubscribe(client, gone)
-                .thenCompose(done -> filters || !before.isEmpty()
-                        ? broker.subscribe(client, now)
-                        : CompletableFuture.completedStage(null))
-                .thenRunAsync(
-                        () -> served = served.equals(meanwhile) ? (filters ? now : List.of()) : served, runtime.loop());
+                .thenCompose(done -> broker.subscribe(client, now))
+                .thenRunAsync(() -> served = served.equals(meanwhile) ? now : served, runtime.loop());
     }
 
     private void install() {
@@ -127,15 +136,18 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
                     output);
             return;
         }
-        UserPropertyNames names = runtime.config().names();
-        // the edge has tested its own, and only they have such properties
-        if (publish.getUserProperties().asList().stream()
-                .anyMatch(property -> PublicationRecords.reserved(names).contains(property.getName()))) {
+        // the edge has tested its own
+        if (publish.getPacketId() >= Outbox.FIRST_PACKET_ID || HiddenTopics.isStatus(publish.getTopic())) {
             return;
         }
         List<Subscription> matching = subscriptions()
                 .filter(each -> each.topicFilter().matches(publish.getTopic()))
                 .toList();
+        // what has been sent once has to be completed (MQTT 5.0 §3.10.4)
+        if (matching.isEmpty() && !publish.getDupFlag()) {
+            dropUnlessSubscribed(publish.getTopic(), output);
+            return;
+        }
         if (matching.stream().noneMatch(Subscription::isConstrained)) {
             return;
         }
@@ -150,6 +162,7 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
             output.preventPublishDelivery();
             return;
         }
+        UserPropertyNames names = runtime.config().names();
         passed.stream()
                 .flatMap(each -> Stream.ofNullable(each.constraint().id()))
                 .distinct()
@@ -159,6 +172,17 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
                                 name.kind() == NameKind.GEOFENCE_ID ? names.geofenceId() : names.neighborhoodId(),
                                 name.value()));
         identify(passed, output);
+    }
+
+    /** HiveMQ may have a subscription that the edge does not know, such as one that another extension has added. */
+    private void dropUnlessSubscribed(String topic, PublishOutboundOutput output) {
+        Async<PublishOutboundOutput> held = output.async(LOOKUP_TIMEOUT, TimeoutFallback.SUCCESS);
+        var unused = broker.isSubscribed(client, topic).thenAccept(subscribed -> {
+            if (!subscribed) {
+                output.preventPublishDelivery();
+            }
+            held.resume();
+        });
     }
 
     private Stream<Subscription> subscriptions() {

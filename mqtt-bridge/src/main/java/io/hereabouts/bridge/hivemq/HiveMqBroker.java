@@ -62,6 +62,7 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
 
     private static final Subscription.Options MARKER = new Subscription.Options(0, false, false, 0, null);
     private static final Subscription.Options UNCHANGED = new Subscription.Options(2, false, true, 0, null);
+    private static final String ALL_FILTERED = HiddenTopics.FILTERED + "#";
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
     private record Sdk(
@@ -144,6 +145,29 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
         var unused = sdk().publisher().publishToClient(copy.build(), client);
     }
 
+    /** Runs the task if the session has the marker {@link HiddenTopics#FILTERED}, before the client's later calls. */
+    void ifFiltered(String client, Runnable task) {
+        var unused = inOrder(client, () -> topicFilters(client).thenAccept(filters -> {
+            if (filters.contains(ALL_FILTERED)) {
+                task.run();
+            }
+        }));
+    }
+
+    /** Whether HiveMQ has a subscription of the client that matches the topic name; true if it fails to say. */
+    CompletionStage<Boolean> isSubscribed(String client, String topic) {
+        return inOrder(client, () -> topicFilters(client).thenApply(filters -> filters.stream()
+                        .anyMatch(each ->
+                                SubscribedFilter.parse(each).topicFilter().matches(topic))))
+                .thenApply(found -> found.orElse(true));
+    }
+
+    private CompletableFuture<List<String>> topicFilters(String client) {
+        return sdk().subscriptions().getSubscriptions(client).thenApply(stored -> stored.stream()
+                .map(TopicSubscription::getTopicFilter)
+                .toList());
+    }
+
     /** Completes when the client is disconnected. */
     CompletionStage<Boolean> disconnect(String client, ReasonCode reasonCode, String reason) {
         return sdk().clients().disconnectClient(client, false, ReasonCodes.disconnect(reasonCode), reason);
@@ -168,7 +192,7 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
                     .map(TopicSubscription::getTopicFilter)
                     .filter(HiddenTopics::isHidden)
                     .collect(Collectors.toSet());
-            unwanted.remove(HiddenTopics.STORED);
+            unwanted.removeAll(Set.of(HiddenTopics.STORED, ALL_FILTERED));
             missing.forEach(each -> unwanted.remove(each.getTopicFilter()));
             missing.removeAll(stored);
             return CompletableFuture.allOf(
@@ -194,7 +218,7 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
                     subscription.options(),
                     (one, other) -> one.qos() < other.qos() ? other : one);
             if (subscription.constraint().isContentOnly()) {
-                options.put(HiddenTopics.FILTERED + "#", UNCHANGED);
+                options.put(ALL_FILTERED, UNCHANGED);
             }
         }
         Set<TopicSubscription> wanted = new HashSet<>();

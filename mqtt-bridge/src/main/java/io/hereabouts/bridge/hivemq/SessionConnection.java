@@ -75,6 +75,9 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
                         connection.acl().map(acl -> acl.digest(user)).orElse("")),
                 connection.connect.will().orElse(null),
                 sessionPresent);
+        if (sessionPresent) {
+            connection.contentFilters().resumed();
+        }
         edge.sessions().connect(this);
     }
 

@@ -32,8 +32,9 @@ public final class HiddenTopics {
     public static final String STORED = ROOT + "stored";
 
     /**
-     * Prefix under which the broker queues, for one client, the copy of a plain message for a named subscription. Every
-     * session of the broker with a content filter on a plain topic filter subscribes to all below it, which marks it.
+     * Prefix under which the broker queues, for one client, the copy of a plain message for a named subscription. A
+     * session of the broker subscribes to all below it with its first content filter on a plain topic filter. That
+     * marks it until it ends, since its queue may have messages that are not tested yet.
      */
     public static final String FILTERED = ROOT + "filtered/";
 

@@ -45,6 +45,9 @@ final class DeliveryHandler extends ChannelDuplexHandler {
 
     private static final String SENDER = "hereabouts";
 
+    /** Never sent. With it, interceptors recognize the outbox's messages by their packet id at any QoS. */
+    private static final int QOS_0_PACKET_ID = Outbox.FIRST_PACKET_ID;
+
     private record Held(PUBLISH publish, ChannelPromise promise) {}
 
     private final ClientPipeline.Listener listener;
@@ -129,12 +132,17 @@ final class DeliveryHandler extends ChannelDuplexHandler {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof PublishDroppedEvent dropped) {
             PUBLISH publish = dropped.getMessage();
-            if (report(ctx, Acknowledgement.Kind.PREVENTED, publish.getPacketIdentifier())) {
+            boolean ownAtQos0 =
+                    publish.getQoS() == QoS.AT_MOST_ONCE && publish.getPacketIdentifier() == QOS_0_PACKET_ID;
+            if (!ownAtQos0 && report(ctx, Acknowledgement.Kind.PREVENTED, publish.getPacketIdentifier())) {
                 return;
             }
             // the encoder has tried to make it fit
             if (publish.getOmittedProperties() > 0) {
                 listener.tooLarge(publish.getQoS().getQosNumber());
+            }
+            if (ownAtQos0) {
+                return;
             }
         }
         ctx.fireUserEventTriggered(event);
@@ -190,7 +198,7 @@ final class DeliveryHandler extends ChannelDuplexHandler {
                 .withTopic(publication.getTopic())
                 .withQoS(qos)
                 .withOnwardQos(qos)
-                .withPacketIdentifier(packet.packetId())
+                .withPacketIdentifier(qos == QoS.AT_MOST_ONCE ? QOS_0_PACKET_ID : packet.packetId())
                 .withDuplicateDelivery(packet.duplicate())
                 .withRetain(packet.retain())
                 .withPayload(bytes(publication.getPayload()))
