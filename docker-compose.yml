@@ -46,10 +46,11 @@ services:
     volumes:
       - kafka-data:/var/lib/kafka/data
     healthcheck:
-      test: ["CMD", "/opt/kafka/bin/kafka-broker-api-versions.sh", "--bootstrap-server", "localhost:9092"]
-      interval: 15s
-      timeout: 15s
-      retries: 10
+      # A broker opens its port when it is ready. Kafka's tools would start a JVM for each check.
+      test: ["CMD", "bash", "-c", "</dev/tcp/127.0.0.1/9092"]
+      interval: 5s
+      timeout: 10s
+      start_period: 180s
     restart: unless-stopped
 
   postgis:

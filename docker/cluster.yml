@@ -40,11 +40,10 @@ x-broker: &broker
   image: apache/kafka:4.3.1
   stop_grace_period: 30s
   healthcheck:
-    test: ["CMD", "/opt/kafka/bin/kafka-broker-api-versions.sh", "--bootstrap-server", "localhost:9092",
-           "--command-config", "/etc/kafka-client/client.properties"]
-    interval: 15s
-    timeout: 15s
-    retries: 10
+    test: ["CMD", "bash", "-c", "</dev/tcp/127.0.0.1/9092"]
+    interval: 5s
+    timeout: 10s
+    start_period: 180s
   depends_on:
     kafka-keys:
       condition: service_completed_successfully

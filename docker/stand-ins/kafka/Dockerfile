@@ -1,7 +1,6 @@
 # apache/kafka:4.3.1: its user, paths and variables, read by the image's own KafkaDockerWrapper
 FROM eclipse-temurin:17-jre
 COPY lib /opt/kafka/libs
-COPY kafka-broker-api-versions.sh /opt/kafka/bin/
 COPY run logback.xml /etc/kafka/docker/
 RUN useradd --create-home --shell /bin/bash appuser \
     && mkdir -p /opt/kafka/config /mnt/shared/config /etc/kafka/secrets /var/lib/kafka/data \
