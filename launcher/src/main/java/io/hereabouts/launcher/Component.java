@@ -17,6 +17,7 @@ import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.OutageLog;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.schemas.registry.SchemaRegistry;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
@@ -150,6 +151,8 @@ public final class Component implements AutoCloseable {
 
     private void startOnKafka(Wiring wiring) throws Exception {
         TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
+        KafkaPing kafka = started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages"));
+        SchemaRegistry.serve(endpoint, wiring.topics(), kafka);
         health.starting(kind.toString(), "is starting");
         switch (kind) {
             case ROUTER -> router(wiring);
@@ -157,8 +160,7 @@ public final class Component implements AutoCloseable {
             case EDGE -> edge(wiring);
             case CONSOLE -> console(wiring);
         }
-        dependencies.add(
-                started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages")).dependency());
+        dependencies.add(kafka.dependency());
     }
 
     /** It waits for nothing, and logs the outages of its uplink itself. */

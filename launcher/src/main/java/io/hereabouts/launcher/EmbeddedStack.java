@@ -17,6 +17,7 @@ import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.OutageLog;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.schemas.registry.SchemaRegistry;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.StackSettings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
@@ -44,6 +45,7 @@ public final class EmbeddedStack implements AutoCloseable {
     private final Wiring wiring;
     private final WorldSource world;
     private final Edge edge;
+    private final KafkaPing ping;
 
     private EmbeddedStack(
             StackSettings settings,
@@ -85,8 +87,8 @@ public final class EmbeddedStack implements AutoCloseable {
                     step("edge", () -> Edge.launch(wiring.edge(EdgeConfig.id(settings, settings.data())), metrics)));
             health.watch("edge", edge);
             List<Dependency> dependencies = new ArrayList<>(world.dependencies());
-            dependencies.add(started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages"))
-                    .dependency());
+            this.ping = started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages"));
+            dependencies.add(ping.dependency());
             started.add(new OutageLog(dependencies, health));
         } catch (StartException e) {
             started.close();
@@ -154,9 +156,10 @@ public final class EmbeddedStack implements AutoCloseable {
         return wiring.kafka().bootstrapServers();
     }
 
-    /** See {@link Edge#serve}. */
+    /** See {@link Edge#serve} and {@link SchemaRegistry}. */
     public void serve(OpsEndpoint endpoint) {
         edge.serve(endpoint);
+        SchemaRegistry.serve(endpoint, wiring.topics(), ping);
     }
 
     /** What the features were configured with. */

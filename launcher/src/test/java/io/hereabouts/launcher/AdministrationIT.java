@@ -43,6 +43,7 @@ class AdministrationIT {
     private final HttpClient http = HttpClient.newHttpClient();
     private int first;
     private int second;
+    private int firstHttp;
     private int secondHttp;
     private int console;
 
@@ -76,7 +77,9 @@ class AdministrationIT {
                 security.toString()));
         EmbeddedStack stack = started.add(
                 EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry()));
-        stack.serve(endpoint());
+        OpsEndpoint ofStack = endpoint();
+        stack.serve(ofStack);
+        firstHttp = ofStack.port();
         settings.putAll(
                 Map.of("data", directory.resolve("b").toString(), "kafka.bootstrap-servers", stack.kafkaServers()));
         OpsEndpoint endpoint = endpoint();
@@ -119,6 +122,12 @@ class AdministrationIT {
         assertThat(status(console, "GET /api/clients?limit=-1", "root")).isEqualTo(400);
         assertThat(new Http(secondHttp).metrics())
                 .containsKeys("hereabouts_edge_connections{edge=\"b\"}", "hereabouts_edge_sessions{edge=\"b\"}");
+    }
+
+    @Test
+    void shouldServeTheSchemaRegistryWithoutCredentials() throws Exception {
+        assertThat(new Http(firstHttp).get("/registry/subjects").body())
+                .contains("hereabouts.publications-value", "hereabouts.deliveries.b-value");
     }
 
     @Test

@@ -151,6 +151,7 @@ class OperationsIT {
                 router.awaitReady();
                 assertThat(http.status("/health/ready")).isEqualTo(200);
                 assertThat(http.metrics()).containsEntry("hereabouts_router_partitions", 12.0);
+                assertThat(http.get("/registry/subjects").body()).contains("hereabouts.publications-value");
 
                 assertThat(router.terminate(Duration.ofSeconds(30)))
                         .as("128 + SIGTERM")

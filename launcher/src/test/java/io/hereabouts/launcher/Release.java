@@ -2,6 +2,7 @@ package io.hereabouts.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.schemas.record.SchemaIds;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ import org.apache.avro.generic.GenericData.StringType;
 final class Release {
 
     /** Under which the second release writes publications. */
-    static final int NEW_ID = 99;
+    static final int NEW_ID = SchemaIds.BASE + 99;
 
     private static final Path SCHEMAS = Path.of("..", "schemas", "src", "main");
 
@@ -85,8 +86,9 @@ final class Release {
 
     private List<Path> records() throws IOException {
         resource("retired/1-publication.avsc", publication());
-        String ids = replace(ids(), "PUBLICATION = 1;", "PUBLICATION = " + NEW_ID + ";");
-        ids = replace(ids, "RETIRED = read(Map.of());", "RETIRED = read(Map.of(1, \"retired/1-publication.avsc\"));");
+        String ids = replace(ids(), "PUBLICATION = BASE + 1;", "PUBLICATION = " + NEW_ID + ";");
+        ids = replace(
+                ids, "RETIRED = read(Map.of());", "RETIRED = read(Map.of(BASE + 1, \"retired/1-publication.avsc\"));");
         List<Path> sources = new ArrayList<>(List.of(source("SchemaIds.java", ids)));
         sources.addAll(recordClasses());
         return sources;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.mqtt.Ack;
@@ -81,7 +82,7 @@ class UpgradeIT {
                 outcome.totals(), outcome.duplicates(), outcome.fanOut(), written, routed);
         outcome.assertComplete();
         assertThat(outcome.inDoubt()).isZero();
-        assertThat(written).containsOnlyKeys(1, Release.NEW_ID);
+        assertThat(written).containsOnlyKeys(SchemaIds.PUBLICATION, Release.NEW_ID);
         assertThat(written.values()).allMatch(count -> count > PUBLICATIONS / 4);
         assertThat(routed).allMatch(count -> count > PUBLICATIONS / 10.0);
     }

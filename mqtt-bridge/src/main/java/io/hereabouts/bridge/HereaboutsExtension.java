@@ -14,6 +14,7 @@ import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.OutageLog;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.schemas.registry.SchemaRegistry;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
 import java.io.File;
@@ -94,6 +95,7 @@ public final class HereaboutsExtension implements ExtensionMain {
         entered.serve(opened);
         health.watch(EDGE, entered);
         KafkaPing kafka = started.add(new KafkaPing(config.kafka(), "hereabouts-outages"));
+        SchemaRegistry.serve(opened, config.topics(), kafka);
         started.add(new OutageLog(List.of(kafka.dependency()), health));
         var unused = entered.end().thenAccept(reason -> {
             LOG.error("HiveMQ ends: {}", reason);

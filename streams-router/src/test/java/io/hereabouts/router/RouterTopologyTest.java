@@ -12,6 +12,7 @@ import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -279,7 +280,7 @@ class RouterTopologyTest {
         router.publications(car, new byte[] {0, 0, 0, 0, 99, 1, 2});
         router.publications(car, FilterWriter.interest(1, 1));
         router.filters(null, FilterWriter.interest(1, 1));
-        router.filters(Keys.slice(CENTRE), new byte[] {0, 0, 0, 0, 3, 1});
+        router.filters(Keys.slice(CENTRE), Arrays.copyOf(FilterWriter.slice(1, 1, 1, List.of("x")), 6));
         router.filters(Keys.slice(CENTRE), null);
         router.filters(Keys.slice(NeighborhoodId.EVERYWHERE), FilterWriter.slice(1, 1, 1, List.of("x")));
         router.filters("S|no neighborhood".getBytes(StandardCharsets.UTF_8), FilterWriter.interest(1, 1));

@@ -4,12 +4,13 @@ import io.hereabouts.schemas.ops.Dependency;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Asks whether Kafka answers. Thread-safe. */
+/** Asks whether Kafka answers, and which topics it has. Thread-safe. */
 public final class KafkaPing implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 2_000;
@@ -40,6 +41,15 @@ public final class KafkaPing implements AutoCloseable {
     /** Kafka, as this asks it. */
     public Dependency dependency() {
         return new Dependency("Kafka at " + servers, this::causes);
+    }
+
+    /**
+     * The names of the Kafka topics that this client may describe.
+     *
+     * @throws ExecutionException if Kafka does not answer within two seconds
+     */
+    public Set<String> topicNames() throws ExecutionException, InterruptedException {
+        return admin.listTopics().names().get();
     }
 
     private List<String> causes() {

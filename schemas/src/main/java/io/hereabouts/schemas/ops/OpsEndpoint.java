@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.ops;
 
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -99,6 +100,11 @@ public final class OpsEndpoint implements AutoCloseable {
     /** Answers a method and path, such as {@code GET /clients}, from now on, but never to a web page. */
     public void serve(String method, String path, Route route) {
         handler.serve(method, path, route);
+    }
+
+    /** Leaves all paths that begin with this one to an API of its own, which is as public as the metrics. */
+    public void mount(String path, HttpHandler api) {
+        server.createContext(path, api);
     }
 
     /**

@@ -3,8 +3,7 @@ package io.hereabouts.schemas.record;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.IdentityHashMap;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.BinaryEncoder;
@@ -17,7 +16,7 @@ import org.apache.avro.util.ClassSecurityValidator;
 
 /**
  * Turns records into bytes and back: magic 0, 4 bytes of schema id (big endian), Avro binary. That is the wire format
- * of the usual schema registries, but the ids come from {@link SchemaIds}, so that no registry has to run. A record
+ * of Confluent Schema Registry, but the ids come from {@link SchemaIds}, so that no registry has to run. A record
  * that was written with a retired schema is read as the current one of the same name. Thread-safe.
  */
 public final class Framing {
@@ -85,8 +84,8 @@ public final class Framing {
     /** Encodes and decodes with the schemas of one table. For one thread. */
     static final class Codec {
         private final SchemaTable schemas;
-        private final Map<Integer, SpecificDatumReader<SpecificRecord>> readers = new HashMap<>();
-        private final Map<Integer, SpecificDatumWriter<SpecificRecord>> writers = new HashMap<>();
+        private final IdentityHashMap<Schema, SpecificDatumReader<SpecificRecord>> readers = new IdentityHashMap<>();
+        private final IdentityHashMap<Schema, SpecificDatumWriter<SpecificRecord>> writers = new IdentityHashMap<>();
         private final FastBytes out = new FastBytes();
         private final BinaryEncoder encoder = EncoderFactory.get().binaryEncoder(out, null);
         private BinaryDecoder decoder = DecoderFactory.get().binaryDecoder(new byte[0], null);
@@ -100,9 +99,8 @@ public final class Framing {
             try {
                 out.reset();
                 out.write(0);
-                int id = schemas.idOf(schema);
-                out.writeInt(id);
-                writers.computeIfAbsent(id, i -> new SpecificDatumWriter<>(schema))
+                out.writeInt(schemas.idOf(schema));
+                writers.computeIfAbsent(schema, s -> new SpecificDatumWriter<>(s))
                         .write(record, encoder);
                 encoder.flush();
                 return out.toByteArray();
@@ -112,12 +110,11 @@ public final class Framing {
         }
 
         SpecificRecord decode(byte[] bytes) throws UndecodableException {
-            int id = schemaId(bytes);
-            Schema writer = schemas.schemaOf(id);
+            Schema writer = schemas.schemaOf(schemaId(bytes));
             try {
                 ClaimedLengths.check(writer, bytes, HEADER_BYTES);
                 decoder = DecoderFactory.get().binaryDecoder(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, decoder);
-                return readers.computeIfAbsent(id, i -> new SpecificDatumReader<>(writer, schemas.currentOf(writer)))
+                return readers.computeIfAbsent(writer, w -> new SpecificDatumReader<>(w, schemas.currentOf(w)))
                         .read(null, decoder);
             } catch (UndecodableException e) {
                 throw new UndecodableException("not a " + writer.getName() + ": " + e.getMessage());

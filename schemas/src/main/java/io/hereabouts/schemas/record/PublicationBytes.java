@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class PublicationBytes {
 
-    /** True at each schema id of a publication. */
+    /** True at id - {@link SchemaIds#BASE} for each schema id of a publication. */
     private static final boolean[] IDS =
             SchemaIds.TABLE.idsOf(Publication.getClassSchema().getFullName());
 
@@ -39,7 +39,8 @@ public final class PublicationBytes {
     /** The same, for these schema ids of a publication. */
     static long topicRange(byte[] framed, boolean[] ids) throws UndecodableException {
         int id = Framing.schemaId(framed);
-        if (id < 0 || id >= ids.length || !ids[id]) {
+        int slot = id - SchemaIds.BASE;
+        if (slot < 0 || slot >= ids.length || !ids[slot]) {
             throw new UndecodableException("expected a Publication, found schema id " + id);
         }
         int at = Framing.HEADER_BYTES;

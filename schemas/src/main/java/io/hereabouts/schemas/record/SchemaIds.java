@@ -29,6 +29,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.apache.avro.Schema;
 
@@ -40,30 +41,36 @@ import org.apache.avro.Schema;
  */
 public final class SchemaIds {
 
-    public static final int PUBLICATION = 1;
-    public static final int INTEREST_REQUEST = 2;
-    public static final int SLICE = 3;
-    public static final int FILTER_INTEREST = 4;
-    public static final int OWNER = 5;
-    public static final int DELIVERY = 6;
-    public static final int RESOLVED = 7;
-    public static final int APPLIED = 8;
-    public static final int ENTITY = 9;
-    public static final int STORED_SUBSCRIPTION = 10;
-    public static final int EDGE_LEASE = 11;
-    public static final int NEIGHBORHOOD_STATUS = 12;
-    public static final int PARTITION_EXPANSION_STATE = 13;
-    public static final int EDGE_REMOVAL = 14;
-    public static final int WILL = 15;
-    public static final int SESSION_CLAIM = 16;
-    public static final int SESSION_CURSOR = 17;
-    public static final int QUEUE_PAGE = 18;
-    public static final int EDGE_CHECKPOINT = 19;
-    public static final int RELAYED_PUBLICATION = 20;
-    public static final int FIELD_REPORT = 21;
-    public static final int MEMBERS = 22;
-    public static final int UPLOAD_WATERMARK = 23;
-    public static final int TRACK_PAGE = 24;
+    /**
+     * All ids are a little above this. Schema registries count up from 1 or 100,001, so a tool that asks the wrong one
+     * gets an error, and never somebody else's schema.
+     */
+    public static final int BASE = 1_000_000_000;
+
+    public static final int PUBLICATION = BASE + 1;
+    public static final int INTEREST_REQUEST = BASE + 2;
+    public static final int SLICE = BASE + 3;
+    public static final int FILTER_INTEREST = BASE + 4;
+    public static final int OWNER = BASE + 5;
+    public static final int DELIVERY = BASE + 6;
+    public static final int RESOLVED = BASE + 7;
+    public static final int APPLIED = BASE + 8;
+    public static final int ENTITY = BASE + 9;
+    public static final int STORED_SUBSCRIPTION = BASE + 10;
+    public static final int EDGE_LEASE = BASE + 11;
+    public static final int NEIGHBORHOOD_STATUS = BASE + 12;
+    public static final int PARTITION_EXPANSION_STATE = BASE + 13;
+    public static final int EDGE_REMOVAL = BASE + 14;
+    public static final int WILL = BASE + 15;
+    public static final int SESSION_CLAIM = BASE + 16;
+    public static final int SESSION_CURSOR = BASE + 17;
+    public static final int QUEUE_PAGE = BASE + 18;
+    public static final int EDGE_CHECKPOINT = BASE + 19;
+    public static final int RELAYED_PUBLICATION = BASE + 20;
+    public static final int FIELD_REPORT = BASE + 21;
+    public static final int MEMBERS = BASE + 22;
+    public static final int UPLOAD_WATERMARK = BASE + 23;
+    public static final int TRACK_PAGE = BASE + 24;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -100,6 +107,20 @@ public final class SchemaIds {
     static final SchemaTable TABLE = new SchemaTable(CURRENT, RETIRED, NEXT);
 
     private SchemaIds() {}
+
+    /** Every schema that this release reads, by id: the current, the retired and the next ones. Unmodifiable. */
+    public static SortedMap<Integer, Schema> all() {
+        return TABLE.all();
+    }
+
+    /**
+     * The id that this release writes records of this full name with.
+     *
+     * @throws IllegalArgumentException if it writes none
+     */
+    public static int currentId(Schema schema) {
+        return TABLE.idOf(schema);
+    }
 
     /** Parses schemas from the resources of this package, given as file names by id. */
     private static Map<Integer, Schema> read(Map<Integer, String> files) {

@@ -1,12 +1,16 @@
 package io.hereabouts.schemas.record;
 
 import io.hereabouts.schemas.avro.Publication;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.SchemaCompatibility.SchemaCompatibilityType;
 import org.apache.avro.SchemaCompatibility.SchemaPairCompatibility;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Schema ids and their schemas. Writers use only current schemas. Readers also know the retired and the next ones; a
@@ -14,12 +18,16 @@ import org.apache.avro.SchemaCompatibility.SchemaPairCompatibility;
  */
 final class SchemaTable {
 
-    private final Map<Integer, Schema> byId = new HashMap<>();
+    private static final int SLOTS = 1_000;
+
+    /** At id - {@link SchemaIds#BASE}. A map would box the id of each record that is read. */
+    private final @Nullable Schema[] slots = new Schema[SLOTS];
+
     private final Map<String, Integer> currentIds = new HashMap<>();
 
     SchemaTable(Map<Integer, Schema> current, Map<Integer, Schema> retired, Map<Integer, Schema> next) {
-        byId.putAll(current);
         current.forEach((id, schema) -> {
+            add(id, schema, "current");
             if (currentIds.put(schema.getFullName(), id) != null) {
                 throw new IllegalArgumentException("two current schemas of " + schema.getFullName());
             }
@@ -32,10 +40,19 @@ final class SchemaTable {
         });
     }
 
-    private void readOnly(int id, Schema schema, String kind) {
-        if (byId.put(id, schema) != null) {
+    private void add(int id, Schema schema, String kind) {
+        int slot = id - SchemaIds.BASE;
+        if (slot < 1 || slot >= SLOTS) {
+            throw new IllegalArgumentException("schema id " + id + ", expected BASE + 1 to BASE + " + (SLOTS - 1));
+        }
+        if (slots[slot] != null) {
             throw new IllegalArgumentException("schema id " + id + " is " + kind + " and something else");
         }
+        slots[slot] = schema;
+    }
+
+    private void readOnly(int id, Schema schema, String kind) {
+        add(id, schema, kind);
         Schema current = currentOf(schema);
         requireReadable(id, kind, current, schema);
         // routers read these without the schema
@@ -72,7 +89,8 @@ final class SchemaTable {
 
     /** The schema that a record with this id was written with. */
     Schema schemaOf(int id) throws UndecodableException {
-        Schema schema = byId.get(id);
+        int slot = id - SchemaIds.BASE;
+        Schema schema = slot >= 0 && slot < SLOTS ? slots[slot] : null;
         if (schema == null) {
             throw new UndecodableException("unknown schema id " + id);
         }
@@ -81,24 +99,27 @@ final class SchemaTable {
 
     /** The current schema of the writer's name. */
     Schema currentOf(Schema writer) {
-        Schema current = byId.get(idOf(writer));
+        Schema current = slots[idOf(writer) - SchemaIds.BASE];
         return current == null ? writer : current;
     }
 
-    /** An array that is true at each id, current or not, of this full name, and ends with the highest of them. */
-    boolean[] idsOf(String fullName) {
-        int highest = -1;
-        for (Map.Entry<Integer, Schema> entry : byId.entrySet()) {
-            if (entry.getValue().getFullName().equals(fullName)) {
-                highest = Math.max(highest, entry.getKey());
+    /** Every schema by its id. Unmodifiable. */
+    SortedMap<Integer, Schema> all() {
+        SortedMap<Integer, Schema> all = new TreeMap<>();
+        for (int slot = 0; slot < SLOTS; slot++) {
+            Schema schema = slots[slot];
+            if (schema != null) {
+                all.put(SchemaIds.BASE + slot, schema);
             }
         }
-        boolean[] ids = new boolean[highest + 1];
-        byId.forEach((id, schema) -> {
-            if (schema.getFullName().equals(fullName)) {
-                ids[id] = true;
-            }
-        });
+        return Collections.unmodifiableSortedMap(all);
+    }
+
+    /** An array that is true at id - {@link SchemaIds#BASE} for each id, current or not, of this full name. */
+    boolean[] idsOf(String fullName) {
+        boolean[] ids = new boolean[SLOTS];
+        all().forEach((id, schema) ->
+                ids[id - SchemaIds.BASE] = schema.getFullName().equals(fullName));
         return ids;
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.schemas.avro.Applied;
 import io.hereabouts.schemas.avro.Owner;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -68,11 +69,7 @@ class FramingTest {
                 }
             }
             if (bytes.length > 5) {
-                bytes[0] = 0;
-                bytes[1] = 0;
-                bytes[2] = 0;
-                bytes[3] = 0;
-                bytes[4] = (byte) kind;
+                ByteBuffer.wrap(bytes).put((byte) 0).putInt(kind);
             }
             try {
                 Framing.decode(bytes);
@@ -108,7 +105,7 @@ class FramingTest {
         }) {
             for (int before = 0; before < 16; before++) {
                 byte[] bytes = new byte[5 + before + claim.length + 4];
-                bytes[4] = (byte) kind;
+                ByteBuffer.wrap(bytes).putInt(1, kind);
                 System.arraycopy(claim, 0, bytes, 5 + before, claim.length);
                 try {
                     Framing.decode(bytes);

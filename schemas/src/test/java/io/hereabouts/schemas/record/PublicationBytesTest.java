@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.Publication;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -49,8 +50,7 @@ class PublicationBytesTest {
             byte[] bytes = new byte[random.nextInt(20)];
             random.nextBytes(bytes);
             if (bytes.length > 4) {
-                Arrays.fill(bytes, 0, 4, (byte) 0);
-                bytes[4] = SchemaIds.PUBLICATION;
+                ByteBuffer.wrap(bytes).put((byte) 0).putInt(SchemaIds.PUBLICATION);
             }
             try {
                 long range = PublicationBytes.topicRange(bytes);

@@ -40,14 +40,11 @@ import org.apache.avro.specific.SpecificRecord;
 /** Seeded random records of every kind. */
 final class Records {
 
-    /** The highest id. */
-    static final int HIGHEST = 19;
-
     private Records() {}
 
     /** The ids that there is a record of. */
     static IntStream kinds() {
-        return IntStream.rangeClosed(1, HIGHEST);
+        return IntStream.rangeClosed(SchemaIds.PUBLICATION, SchemaIds.EDGE_CHECKPOINT);
     }
 
     static SpecificRecord random(SplittableRandom r, int kind) {

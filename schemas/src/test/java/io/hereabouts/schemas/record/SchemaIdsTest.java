@@ -26,40 +26,43 @@ import org.junit.jupiter.api.Test;
 
 class SchemaIdsTest {
 
-    private static final int OLD = 100;
-    private static final int NEW = 101;
+    private static final int OLD = SchemaIds.BASE + 100;
+    private static final int NEW = SchemaIds.BASE + 101;
 
     /** Records outlive the release that wrote them: what an id means must never change. */
     @Test
-    void shouldNeverChangeTheSchemaOfAnId() throws Exception {
+    void shouldNeverChangeTheSchemaOfAnId() {
         Map<Integer, Long> fingerprints = new TreeMap<>();
-        for (int id = 1; id <= Records.HIGHEST; id++) {
-            fingerprints.put(id, SchemaNormalization.parsingFingerprint64(SchemaIds.TABLE.schemaOf(id)));
-        }
+        SchemaIds.all().forEach((id, schema) -> fingerprints.put(id, SchemaNormalization.parsingFingerprint64(schema)));
         assertThat(fingerprints)
                 .as("A schema has changed under an id that is in use. Leave this table as it is: give the schema's new "
                         + "form a new id in SchemaIds.CURRENT, and put its old form under the old id in "
                         + "SchemaIds.RETIRED; docs/reference/kafka-topics.md has the rule for writers.")
                 .containsExactlyInAnyOrderEntriesOf(Map.ofEntries(
-                        Map.entry(1, 7_468_731_550_794_686_456L),
-                        Map.entry(2, 92_880_117_417_188_371L),
-                        Map.entry(3, 1_642_327_745_921_394_468L),
-                        Map.entry(4, 87_989_855_062_577_367L),
-                        Map.entry(5, 7_880_541_375_343_791_684L),
-                        Map.entry(6, -3_546_931_179_025_968_915L),
-                        Map.entry(7, -1_825_930_906_594_848_917L),
-                        Map.entry(8, 3_950_848_105_858_447_488L),
-                        Map.entry(9, 8_452_076_056_857_663_332L),
-                        Map.entry(10, -3_388_615_102_544_473_390L),
-                        Map.entry(11, 7_812_437_865_958_776_349L),
-                        Map.entry(12, -7_890_609_407_309_836_523L),
-                        Map.entry(13, 3_271_901_377_975_428_930L),
-                        Map.entry(14, 730_440_436_801_057_588L),
-                        Map.entry(15, -3_457_113_378_598_183_345L),
-                        Map.entry(16, 8_134_102_856_788_493_076L),
-                        Map.entry(17, 3_109_716_867_165_383_449L),
-                        Map.entry(18, 1_008_402_945_822_401_448L),
-                        Map.entry(19, 8_915_534_866_673_903_421L)));
+                        Map.entry(1_000_000_001, 7_468_731_550_794_686_456L),
+                        Map.entry(1_000_000_002, 92_880_117_417_188_371L),
+                        Map.entry(1_000_000_003, 1_642_327_745_921_394_468L),
+                        Map.entry(1_000_000_004, 87_989_855_062_577_367L),
+                        Map.entry(1_000_000_005, 7_880_541_375_343_791_684L),
+                        Map.entry(1_000_000_006, -3_546_931_179_025_968_915L),
+                        Map.entry(1_000_000_007, -1_825_930_906_594_848_917L),
+                        Map.entry(1_000_000_008, 3_950_848_105_858_447_488L),
+                        Map.entry(1_000_000_009, 8_452_076_056_857_663_332L),
+                        Map.entry(1_000_000_010, -3_388_615_102_544_473_390L),
+                        Map.entry(1_000_000_011, 7_812_437_865_958_776_349L),
+                        Map.entry(1_000_000_012, -7_890_609_407_309_836_523L),
+                        Map.entry(1_000_000_013, 3_271_901_377_975_428_930L),
+                        Map.entry(1_000_000_014, 730_440_436_801_057_588L),
+                        Map.entry(1_000_000_015, -3_457_113_378_598_183_345L),
+                        Map.entry(1_000_000_016, 8_134_102_856_788_493_076L),
+                        Map.entry(1_000_000_017, 3_109_716_867_165_383_449L),
+                        Map.entry(1_000_000_018, 1_008_402_945_822_401_448L),
+                        Map.entry(1_000_000_019, 8_915_534_866_673_903_421L),
+                        Map.entry(1_000_000_020, 7_432_931_179_725_202_962L),
+                        Map.entry(1_000_000_021, 5_913_545_158_038_893_596L),
+                        Map.entry(1_000_000_022, 97_336_445_078_219_701L),
+                        Map.entry(1_000_000_023, -4_206_906_696_214_306_549L),
+                        Map.entry(1_000_000_024, 7_736_970_742_347_105_579L)));
     }
 
     @Test
@@ -108,7 +111,7 @@ class SchemaIdsTest {
     void shouldNotKnowARetiredSchemaThatIsNotInTheTable() {
         assertThatThrownBy(() -> Framing.decode(writtenWith(withoutNullableFields())))
                 .isInstanceOf(UndecodableException.class)
-                .hasMessage("unknown schema id 100");
+                .hasMessage("unknown schema id " + OLD);
     }
 
     /** What a neighbor that was upgraded first writes. */
@@ -154,13 +157,15 @@ class SchemaIdsTest {
 
     @Test
     void shouldRefuseATableThatContradictsItself() {
-        Map<Integer, Schema> current = Map.of(1, Owner.getClassSchema());
+        Map<Integer, Schema> current = Map.of(OLD, Owner.getClassSchema());
         assertThatThrownBy(() -> new SchemaTable(current, current, Map.of()))
-                .hasMessage("schema id 1 is retired and something else");
+                .hasMessage("schema id " + OLD + " is retired and something else");
         assertThatThrownBy(() -> new SchemaTable(current, Map.of(), current))
-                .hasMessage("schema id 1 is next and something else");
-        assertThatThrownBy(() -> new SchemaTable(current, Map.of(2, Publication.getClassSchema()), Map.of()))
+                .hasMessage("schema id " + OLD + " is next and something else");
+        assertThatThrownBy(() -> new SchemaTable(current, Map.of(NEW, Publication.getClassSchema()), Map.of()))
                 .hasMessageContaining("no schema id for io.hereabouts.schemas.avro.Publication");
+        assertThatThrownBy(() -> new SchemaTable(current, Map.of(), Map.of(25, Owner.getClassSchema())))
+                .hasMessage("schema id 25, expected BASE + 1 to BASE + 999");
     }
 
     private static SchemaTable withRetired(Schema retired) {
