@@ -20,6 +20,7 @@ import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.OutageLog;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.schemas.registry.SchemaRegistry;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings;
@@ -186,17 +187,14 @@ public final class Component implements AutoCloseable {
             case EDGE -> edge(wiring);
             case CONSOLE -> console(wiring);
         }
-        pingKafka(wiring);
     }
 
     private void awaitKafka(Wiring wiring) throws InterruptedException, TimeoutException {
         TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
+        KafkaPing kafka = started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages"));
+        dependencies.add(kafka.dependency());
+        SchemaRegistry.serve(endpoint, wiring.topics(), kafka);
         health.starting(name, "is starting");
-    }
-
-    private void pingKafka(Wiring wiring) {
-        dependencies.add(
-                started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages")).dependency());
     }
 
     private void connector(ConnectorConfig config, Wiring wiring) throws Exception {
@@ -206,7 +204,6 @@ public final class Component implements AutoCloseable {
         awaitReady(connector);
         summary = Optional.of(connector.summary());
         dependencies.addAll(connector.dependencies());
-        pingKafka(wiring);
         var unused = connector.end().thenAccept(end::complete);
     }
 
