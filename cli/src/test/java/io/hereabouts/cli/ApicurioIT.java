@@ -31,8 +31,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
+import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.io.BinaryEncoder;
+import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
@@ -126,17 +129,19 @@ class ApicurioIT {
                     .satisfiesExactly(
                             unknown -> assertThat(unknown).contains("the registry has no schema id"),
                             truncated -> assertThat(truncated).contains("is not a Reading"));
-            assertThat(stack.awaitRecords("near", 1)).singleElement().satisfies(record -> assertThat(
-                            ByteBuffer.wrap(record.value()).getInt(1))
-                    .isEqualTo(JSON.readTree(new Http(port)
-                                    .get(API + "/subjects/near-value/versions/latest")
-                                    .body())
-                            .path("id")
-                            .asInt()));
-            JsonNode envelope = JSON.readTree(stack.kcat("-C", "-e", "-t", "near", "-s", "value=avro", "-r", registry));
-            assertThat(envelope.path("topic").asText()).isEqualTo("avro/d1");
-            assertThat(envelope.path("eventTime").toString()).contains("2024-03-01T12:00:00Z");
-            assertThat(envelope.path("payload").asText()).isEqualTo("{\"speed\":57.5}");
+            assertThat(stack.awaitRecords("near", 1)).hasSize(1);
+            byte[] value = stack.records("near").get(0).value();
+            JsonNode registered = JSON.readTree(new Http(port)
+                    .get(API + "/subjects/near-value/versions/latest")
+                    .body());
+            assertThat(ByteBuffer.wrap(value).getInt(1))
+                    .isEqualTo(registered.path("id").asInt());
+            GenericRecord envelope = new GenericDatumReader<GenericRecord>(
+                            new Schema.Parser().parse(registered.path("schema").asText()))
+                    .read(null, DecoderFactory.get().binaryDecoder(value, 5, value.length - 5, null));
+            assertThat(envelope.get("topic")).hasToString("avro/d1");
+            assertThat(envelope.get("eventTime")).hasToString("2024-03-01T12:00:00Z");
+            assertThat(envelope.get("payload")).isEqualTo(ByteBuffer.wrap(bytes("{\"speed\":57.5}")));
         }
     }
 

@@ -104,7 +104,7 @@ class ConnectIT {
                 "--mapping",
                 Path.of("../docs/examples/berlin-verkehrsdetektion.json").toString());
         awaitMetric(source, "hereabouts_source_published_total", rows.size());
-        stack.awaitRecords("berlin.x", 8_361);
+        awaitMetric(sink, "hereabouts_sink_written_total", 8_361);
         // whatever comes in excess comes before one more publication about its detector
         Set<String> detectors = stack.records("berlin.x").stream()
                 .map(record -> text(record.key()))

@@ -32,9 +32,6 @@ class ExplanationIT {
 
     private static final EdgeId EDGE = EdgeId.of("east");
 
-    /** The edge believes that it is 1970. */
-    private static final long WRONG_CLOCK = 0;
-
     @AutoClose
     private final TestKafka broker = TestKafka.shared();
 
@@ -70,7 +67,7 @@ class ExplanationIT {
                 false,
                 0,
                 null);
-        EdgeLease lease = new EdgeLease("host", topics.deliveries(EDGE), 1, WRONG_CLOCK, 1, "run", "");
+        EdgeLease lease = new EdgeLease("host", 1, 1, "run", "");
         try (TopicAdmin admin = new TopicAdmin(kafka, topics);
                 KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {
             admin.create(topics.fixed());

@@ -58,7 +58,6 @@ public final class ClusterMember {
         EdgeConfig config = runtime.config();
         Lease lease = new Lease(
                 config.edge(),
-                config.topics().deliveries(config.edge()),
                 generations.published().number(),
                 new CompactedTopicWriter(producers.control(), config.topics().edges(), runtime.loop()),
                 runtime.clock(),

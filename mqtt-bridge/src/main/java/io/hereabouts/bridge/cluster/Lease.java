@@ -14,13 +14,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of an edge: records in Kafka that the edge is alive, on which host, and where its deliveries go. Owned by
- * the edge's thread.
+ * The lease of an edge: records in Kafka that the edge is alive, and on which host. Owned by the edge's thread.
  */
 final class Lease {
 
     private final byte[] key;
-    private final String deliveriesTopic;
     private final CompactedTopicWriter edges;
     private final Clock clock;
     private final String host = hostName();
@@ -38,9 +36,8 @@ final class Lease {
      * @param generation that the edge writes publications to, and in which its interests are active
      * @param run identifies this process among all that have or had the edge's id
      */
-    Lease(EdgeId edge, String deliveriesTopic, int generation, CompactedTopicWriter edges, Clock clock, String run) {
+    Lease(EdgeId edge, int generation, CompactedTopicWriter edges, Clock clock, String run) {
         this.key = Keys.lease(edge);
-        this.deliveriesTopic = deliveriesTopic;
         this.edges = edges;
         this.clock = clock;
         this.generation = generation;
@@ -50,11 +47,7 @@ final class Lease {
 
     /** What is written into {@code edges} now. */
     public byte[] record() {
-        return record(clock.millis());
-    }
-
-    private byte[] record(long now) {
-        return Framing.encode(new EdgeLease(host, deliveriesTopic, generation, now, ready, run, http));
+        return Framing.encode(new EdgeLease(host, generation, ready, run, http));
     }
 
     /** Renews the lease, unless it is lost or was given up. */
@@ -63,7 +56,7 @@ final class Lease {
             return;
         }
         long now = clock.millis();
-        edges.put(Partitions.partitionOf(key, 1), key, record(now), () -> renewedAt = now);
+        edges.put(Partitions.partitionOf(key, 1), key, record(), () -> renewedAt = now);
     }
 
     /** The lease is lost: nothing more is written under its key. */

@@ -173,7 +173,7 @@ class LeaseClaimIT {
     }
 
     private static byte[] lease(String run) {
-        return Framing.encode(new EdgeLease("h", "d", 1, 0L, 1, run, ""));
+        return Framing.encode(new EdgeLease("h", 1, 1, run, ""));
     }
 
     private static byte[] removal(RemovalPhase phase) {

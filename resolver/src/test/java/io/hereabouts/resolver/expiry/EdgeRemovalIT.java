@@ -356,7 +356,7 @@ class EdgeRemovalIT {
 
     /** The edge's, of so long ago, as Kafka's clock says. */
     private void heartbeat(Duration ago) throws Exception {
-        byte[] lease = Framing.encode(new EdgeLease("h", "d", 1, 0L, 1, "run", ""));
+        byte[] lease = Framing.encode(new EdgeLease("h", 1, 1, "run", ""));
         producer.send(new ProducerRecord<>(
                         TOPICS.edges(), 0, System.currentTimeMillis() - ago.toMillis(), Keys.lease(edge), lease))
                 .get();

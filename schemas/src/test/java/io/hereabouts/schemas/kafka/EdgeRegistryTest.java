@@ -36,7 +36,6 @@ class EdgeRegistryTest {
         assertThat(registry.end()).isEqualTo(4);
     }
 
-    /** A heartbeat that a host dated into the next century is as old as Kafka says. */
     @Test
     void shouldCompareTimesOfKafkaOnly() {
         heartbeat(EDGE, "one", 1_000);
@@ -80,10 +79,7 @@ class EdgeRegistryTest {
     }
 
     private void heartbeat(EdgeId edge, String run, long at) {
-        assertThat(read(
-                        at,
-                        Keys.lease(edge),
-                        Framing.encode(new EdgeLease("host-" + run, "d", 2, 4_102_444_800_000L, 3, run, "h:1"))))
+        assertThat(read(at, Keys.lease(edge), Framing.encode(new EdgeLease("host-" + run, 2, 3, run, "h:1"))))
                 .contains(new EdgeEvent(edge, EdgeEvent.Kind.HEARTBEAT));
     }
 

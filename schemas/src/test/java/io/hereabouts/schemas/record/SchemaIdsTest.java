@@ -49,7 +49,7 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_008, 3_950_848_105_858_447_488L),
                         Map.entry(1_000_000_009, 8_452_076_056_857_663_332L),
                         Map.entry(1_000_000_010, -3_388_615_102_544_473_390L),
-                        Map.entry(1_000_000_011, 7_812_437_865_958_776_349L),
+                        Map.entry(1_000_000_011, 4_854_664_199_721_915_282L),
                         Map.entry(1_000_000_012, -7_890_609_407_309_836_523L),
                         Map.entry(1_000_000_013, 3_271_901_377_975_428_930L),
                         Map.entry(1_000_000_014, 730_440_436_801_057_588L),
@@ -62,7 +62,8 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_021, 5_913_545_158_038_893_596L),
                         Map.entry(1_000_000_022, 97_336_445_078_219_701L),
                         Map.entry(1_000_000_023, -4_206_906_696_214_306_549L),
-                        Map.entry(1_000_000_024, 7_736_970_742_347_105_579L)));
+                        Map.entry(1_000_000_024, 7_736_970_742_347_105_579L),
+                        Map.entry(1_000_000_025, -9_106_994_496_989_251_090L)));
     }
 
     @Test
@@ -86,11 +87,9 @@ class SchemaIdsTest {
                 Map.of(SchemaIds.EDGE_LEASE, EdgeLease.getClassSchema()), Map.of(OLD, retired), Map.of()));
         GenericData.Record lease = new GenericData.Record(retired);
         lease.put("host", "h");
-        lease.put("deliveriesTopic", "d");
         lease.put("generation", 1);
-        lease.put("heartbeat", 9L);
 
-        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", "d", 1, 9L, 1, "", ""));
+        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", 1, 1, "", ""));
     }
 
     @Test
