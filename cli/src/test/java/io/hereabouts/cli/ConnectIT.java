@@ -28,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -104,13 +103,12 @@ class ConnectIT {
                 "--mapping",
                 Path.of("../docs/examples/berlin-verkehrsdetektion.json").toString());
         awaitMetric(source, "hereabouts_source_published_total", rows.size());
-        awaitMetric(sink, "hereabouts_sink_written_total", 8_361);
-        // whatever comes in excess comes before one more publication about its detector
-        Set<String> detectors = stack.records("berlin.x").stream()
-                .map(record -> text(record.key()))
-                .collect(Collectors.toSet());
+        // as in RealCityIT: whatever comes in excess comes before one more publication about each detector
+        List<String> detectors = new ArrayList<>();
+        stack.run("resolve", x, "--json").json().path("selected").forEach(id -> detectors.add(id.asText()));
+        assertThat(detectors).hasSize(20);
         detectors.forEach(id -> publisher.publish("sensors/" + id + "/traffic", AT_LEAST_ONCE, "last", "entity", id));
-        awaitMetric(sink, "hereabouts_sink_written_total", 8_361 + 20);
+        awaitMetric(sink, "hereabouts_sink_written_total", 8_361);
 
         List<String> read = new ArrayList<>();
         for (String line :
@@ -124,7 +122,7 @@ class ConnectIT {
                 .filter(row -> detectors.contains(row.path("mq_name").asText()))
                 .map(row -> row.path("mq_name").asText() + " " + row.path("q_kfz_mq_hr"))
                 .toList();
-        assertThat(read).hasSize(8_361);
+        assertThat(read).hasSize(8_361 - 20);
         assertThat(byDetector(read)).isEqualTo(byDetector(expected));
         assertThat(stack.records("berlin.x").get(0).timestamp())
                 .isLessThan(Instant.parse("2024-04-01T00:00:00Z").toEpochMilli());
