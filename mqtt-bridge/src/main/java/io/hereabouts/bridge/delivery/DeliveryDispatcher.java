@@ -100,8 +100,8 @@ public final class DeliveryDispatcher {
             if (outbox == null || !isFor(outbox, recipient, routed)) {
                 continue;
             }
-            if (recipient.qos() == 0 && !isOfThisRun) {
-                // at most once: an earlier run may have delivered it
+            if (recipient.qos() == 0 && (!isOfThisRun || mayBeIncomplete(outbox, recipient, routed))) {
+                // at most once: an earlier run may have delivered it, or the catch-up may deliver it
                 outboxes.dropped(recipient.client(), 0, DropReason.OFFLINE);
             } else {
                 outboxes.offer(outbox, recipient, routed.ref(), routed.message(), now);
@@ -118,6 +118,17 @@ public final class DeliveryDispatcher {
             return outbox.progress.acceptsLive(routed);
         }
         return isNext(outbox, routed);
+    }
+
+    /**
+     * Whether routers may have left out a subscription of a session that has moved here, because its CONNACK has not
+     * waited for that interest. The copy would then lack the subscription's name, identifier and QoS.
+     */
+    private boolean mayBeIncomplete(Outbox outbox, Recipient recipient, Routed routed) {
+        return !outbox.progress.edge.equals(position.edge())
+                && recipient.group() == null
+                && !subscriptions.areSettled(
+                        outbox.client, routed.message().publication().getTopic());
     }
 
     private static boolean isNext(@Nullable Outbox outbox, Routed routed) {

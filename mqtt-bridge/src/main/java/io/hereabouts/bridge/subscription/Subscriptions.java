@@ -273,6 +273,13 @@ public final class Subscriptions {
                 .allMatch(subscription -> interests.isSettled(subscription.interest(edge)));
     }
 
+    /** The same for its subscriptions whose topic filter matches the topic name. */
+    public boolean areSettled(String client, String topic) {
+        return table.ofClient(client).stream()
+                .filter(subscription -> subscription.topicFilter().matches(topic))
+                .allMatch(subscription -> interests.isSettled(subscription.interest(edge)));
+    }
+
     /** Whether the resolver has answered for the subscription's {@code ENTITY} geofence and moving stage, if any. */
     public boolean isAreaKnown(Subscription subscription) {
         return subscription.constraint().resolvedAreas().keySet().stream()

@@ -3,20 +3,29 @@ package io.hereabouts.bridge.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** An edge that was started again, and finds two records in its deliveries. */
 class DeliveryDispatcherTest {
 
     private static final EdgeId EDGE = OutboxFixture.EDGE;
+    private static final EdgeId OLD = EdgeId.of("old");
+    private static final NeighborhoodId NORTH = NeighborhoodId.of("a".repeat(32));
+    private static final NeighborhoodId SOUTH = NeighborhoodId.of("b".repeat(32));
     private static final long START = 2;
 
     private final OutboxFixture edge = new OutboxFixture(config -> config);
@@ -80,11 +89,12 @@ class DeliveryDispatcherTest {
     void shouldNotDeliverAtQos0WhatTheOldEdgeOfASessionHasDelivered() {
         Watermarks seen = new Watermarks();
         seen.advance(edge.log
-                .append(EdgeId.of("old"), 12, ScriptedLog.publication("12", 1, 0), 1L)
+                .append(OLD, 12, ScriptedLog.publication("12", 1, 0), 1L)
                 .delivery());
-        Outbox moved = new Outbox("moved", new Progress(EdgeId.of("old"), 1, seen), edge.outboxes());
+        Outbox moved = new Outbox("moved", new Progress(OLD, 1, seen), edge.outboxes());
         dispatcher.resume(moved);
         RecordingLink link = connect(moved, 0);
+        activate(1);
 
         receive(10, 11, 12, 13);
 
@@ -92,9 +102,48 @@ class DeliveryDispatcherTest {
     }
 
     @Test
+    void shouldNotDeliverAtQos0WithoutANeighborhoodThatIsNotActiveYetAfterAMove() {
+        RecordingLink link = moveHere(near(NORTH, "a", 0), near(SOUTH, "#", 0));
+        activate(1);
+
+        receive(EDGE, 10, NORTH);
+        activate(2);
+        receive(EDGE, 11, NORTH, SOUTH);
+
+        assertThat(link.publishes())
+                .extracting(copy -> copy.recipient().names().size())
+                .containsExactly(2);
+        assertThat(link.take()).containsExactly("11");
+        assertThat(edge.dropped(DropReason.OFFLINE)).isEqualTo(1);
+    }
+
+    @Test
+    void shouldNotDeliverAtQos0WhatAMovedSessionGetsAtQos2FromItsOldEdge() {
+        RecordingLink link = moveHere(near(NORTH, "a", 0), near(SOUTH, "a", 2));
+        activate(1);
+
+        receive(EDGE, 10, NORTH);
+        receive(OLD, 10, NORTH, SOUTH);
+        dispatcher.catchUp();
+        edge.log.answer();
+
+        assertThat(link.publishes()).extracting(copy -> copy.recipient().qos()).containsExactly(2);
+    }
+
+    @Test
+    void shouldDeliverAtQos0AfterAMoveWhileOnlyAnotherTopicFilterIsNotActive() {
+        RecordingLink link = moveHere(near(NORTH, "a", 0), near(SOUTH, "b", 0));
+        activate(1);
+
+        receive(EDGE, 10, NORTH);
+
+        assertThat(link.take()).containsExactly("10");
+    }
+
+    @Test
     void shouldKeepTheDeliveriesAtWhichAMovedSessionWillGoOn() {
         receive(10, 11);
-        Outbox moved = new Outbox("moved", new Progress(EdgeId.of("old"), 0, new Watermarks()), edge.outboxes());
+        Outbox moved = new Outbox("moved", new Progress(OLD, 0, new Watermarks()), edge.outboxes());
         dispatcher.resume(moved);
         receive(12, 13);
 
@@ -122,15 +171,43 @@ class DeliveryDispatcherTest {
         return link;
     }
 
-    private void receive(long... sources) {
-        for (long source : sources) {
-            Routed routed = edge.log.append(
-                    EDGE,
-                    source,
-                    ScriptedLog.publication(String.valueOf(source), 1, 0),
-                    NeighborhoodId.EVERYWHERE.handle());
+    /** A connected session that follows its old edge. Its interests are requested, with the ids 1, 2 and so on. */
+    private RecordingLink moveHere(Subscription... restored) {
+        receive(1, 2);
+        List.of(restored).forEach(subscription -> subscriptions.restore(subscription, 0));
+        Outbox moved = new Outbox("moved", new Progress(OLD, 0, new Watermarks()), edge.outboxes());
+        dispatcher.resume(moved);
+        RecordingLink link = new RecordingLink(100);
+        moved.connected(link, null, 0);
+        return link;
+    }
+
+    private static Subscription near(NeighborhoodId id, String filter, int qos) {
+        return new Subscription(
+                "moved",
+                TopicFilter.parse(filter),
+                ShareName.NONE,
+                Constraint.of(id.value(), id, "{}"),
+                new Subscription.Options(qos, false, false, 0, null));
+    }
+
+    private void activate(long requestId) {
+        subscriptions.resolved(requestId, 1, ReasonCode.SUCCESS, "", Map.of());
+    }
+
+    /** A router has written a publication of QoS 2 to an edge's deliveries, for these neighborhoods. */
+    private void receive(EdgeId at, long source, NeighborhoodId... neighborhoods) {
+        Long[] handles = Stream.of(neighborhoods).map(NeighborhoodId::handle).toArray(Long[]::new);
+        Routed routed = edge.log.append(at, source, ScriptedLog.publication(String.valueOf(source), 2, 0), handles);
+        if (at.equals(EDGE)) {
             dispatcher.dispatch(routed, 0);
             dispatcher.dispatchedUpTo(routed.ref().offset() + 1);
+        }
+    }
+
+    private void receive(long... sources) {
+        for (long source : sources) {
+            receive(EDGE, source, NeighborhoodId.EVERYWHERE);
         }
     }
 }
