@@ -17,6 +17,7 @@ import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.EdgeKeystore;
+import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -152,20 +153,23 @@ class CommandsIT {
     /** {@link ConnectIT} has the rest. */
     @Test
     @Order(41)
-    void shouldCarryARecordFromASourceToASink() throws Exception {
-        Files.writeString(directory.resolve("keyed.json"), "{\"entity\": \"{kafka.key}\", \"topic\": \"a/kafka\"}");
+    void shouldBringARecordFromASourceToASinkThatHasReconnected() throws Exception {
+        Files.writeString(directory.resolve("keyed.json"), "{\"entity\": \"{kafka.key}\", \"topic\": \"own/kafka\"}");
         Files.writeString(directory.resolve("records"), "d2={\"n\": 2}\nd1={\"n\": 1}\n");
         ExecutorService threads = Executors.newCachedThreadPool();
-        try {
+        try (FaultProxy proxy = FaultProxy.to("127.0.0.1", stack.mqttPort())) {
             StringWriter out = new StringWriter();
             for (String command : List.of(
-                    "sink --to out -t a/kafka --neighborhood " + path("near.json") + " -p " + stack.mqttPort(),
+                    "sink --to out -t own/kafka -u alice -P secret --neighborhood " + path("near.json") + " -p "
+                            + proxy.port(),
                     "source --from in --mapping " + path("keyed.json"))) {
                 String[] args = (command + " --create --kafka " + stack.kafkaServers()).split(" ", -1);
                 threads.execute(() -> CommandResult.of(out, out, args));
             }
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(out.toString()).contains("sink ready", "source ready"));
+            proxy.cut();
+            proxy.restore();
 
             Command.run(List.of("kcat", "-b", stack.kafkaServers(), "-P", "-t", "in", "-K=", "-l", path("records")))
                     .requireSuccess();

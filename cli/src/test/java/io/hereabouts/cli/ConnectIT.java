@@ -78,7 +78,7 @@ class ConnectIT {
 
     @Test
     @Tag("real-data")
-    void shouldCarryTheShareOfANeighborhoodFromKcatToKcat() throws Exception {
+    void shouldWriteTheShareOfANeighborhoodFromKcatToKcat() throws Exception {
         Optional<Path> data = RealCity.data();
         Assumptions.assumeTrue(data.isPresent());
         Files.createSymbolicLink(
@@ -311,7 +311,7 @@ class ConnectIT {
         source = stack.restart(source);
         awaitMetric(source, "hereabouts_source_published_total", 1);
         source.terminate(TIMEOUT);
-        source("history", "--from", "history", "--since", "2024-03-02T00:00Z");
+        source("history", "--from", "history", "--since", "2024-03-02T00:00Z", "--rate", "2");
 
         assertThat(values("replayed", 5))
                 .map(value -> value.replaceAll("\\D", ""))
@@ -350,7 +350,7 @@ class ConnectIT {
                 proxy.restore();
                 stack.succeed("topics", "expand", "--partitions", "15");
                 awaitProgress(sink);
-                // it sleeps through an expansion, and wakes up with a sealed generation
+                // it is stopped during an expansion, and continues with a sealed generation
                 source.pause();
                 stack.succeed("topics", "expand", "--partitions", "16");
                 source.resume();

@@ -62,7 +62,7 @@ class HereaboutsTest {
                 "sink -t # --to a --registry http://r|--registry: expected --format avro",
                 "sink -t # --to a --format avro --registry r:8081|--registry: expected a URL",
                 "source --from hereabouts.dead-letters --mapping m|the source would read its own output",
-                "source --from a --mapping ../docs/examples/kafka-readings.json --since 2024-03-01|write 2024-03-01T00:00Z",
+                "source --from a --mapping ../docs/examples/kafka-readings.json --since 2024-03-01|01T00:00Z",
                 "replay --mapping m.json|FILE",
                 "replay a.csv|--mapping",
                 "replay a.csv --mapping no-such-file|--mapping no-such-file: cannot be read",

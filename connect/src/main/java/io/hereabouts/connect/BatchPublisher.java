@@ -24,6 +24,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -39,18 +40,9 @@ import org.jspecify.annotations.Nullable;
 final class BatchPublisher implements AutoCloseable {
 
     private static final String UNDECODABLE = "undecodable";
-    private static final List<String> REASONS = List.of(
-            UNDECODABLE,
-            "too_long",
-            "encoding",
-            "json",
-            "columns",
-            "time",
-            "time_gap",
-            "entity",
-            "topic",
-            "location",
-            "payload");
+    private static final List<String> REASONS = Stream.concat(
+                    Stream.of(UNDECODABLE), BadLineException.reasons().stream())
+            .toList();
 
     /** Bounds what a record's headers add to a publication. */
     private static final int MAX_ORIGINS = 100;
@@ -120,6 +112,9 @@ final class BatchPublisher implements AutoCloseable {
             bad.add(new Bad(record, UNDECODABLE, e.getMessage()));
         } catch (BadLineException e) {
             bad.add(new Bad(record, e.reason(), e.getMessage()));
+        } catch (RuntimeException e) {
+            // a bug of ours, which a retry would meet again
+            bad.add(new Bad(record, UNDECODABLE, e.toString()));
         }
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes a connector's bad records to {@code dead-letters}, counts them, and logs the first of each reason. For one thread. */
+/** Writes bad records to {@code dead-letters}, counts them, and logs the first of each reason. For one thread. */
 final class DeadLetterWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);

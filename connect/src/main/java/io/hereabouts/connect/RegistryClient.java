@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +29,12 @@ public final class RegistryClient {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String MEDIA_TYPE = "application/vnd.schemaregistry.v1+json";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int SCHEMA_NOT_FOUND = 40_403;
+
+    /** The error codes for an unknown subject, version and schema. */
+    private static final Set<Integer> NOT_FOUND = Set.of(40_401, 40_402, 40_403);
 
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NORMAL)
             .connectTimeout(TIMEOUT)
             .build();
     private final String base;
@@ -96,17 +98,20 @@ public final class RegistryClient {
 
     /** The registry's entry: {@code schema}, {@code schemaType} and {@code references}; empty for an unknown id. */
     Optional<JsonNode> schema(int id) throws ConnectorException, InterruptedException {
-        Answer answer = send("/schemas/ids/" + id, null);
-        return answer.body().path("error_code").asInt() == SCHEMA_NOT_FOUND
-                ? Optional.empty()
-                : Optional.of(requireSuccess(answer));
+        return find("/schemas/ids/" + id);
     }
 
-    /** The entry that one of the {@code references} of another names. */
-    JsonNode referenced(JsonNode reference) throws ConnectorException, InterruptedException {
-        String path = subject(reference.path("subject").asText());
-        return requireSuccess(
-                send(path + "/versions/" + reference.path("version").asInt(), null));
+    /** The entry that one of the {@code references} of another names; empty if it is gone. */
+    Optional<JsonNode> referenced(JsonNode reference) throws ConnectorException, InterruptedException {
+        return find(subject(reference.path("subject").asText()) + "/versions/"
+                + reference.path("version").asInt());
+    }
+
+    private Optional<JsonNode> find(String path) throws ConnectorException, InterruptedException {
+        Answer answer = send(path, null);
+        return NOT_FOUND.contains(answer.body().path("error_code").asInt())
+                ? Optional.empty()
+                : Optional.of(requireSuccess(answer));
     }
 
     private static String subject(String name) {

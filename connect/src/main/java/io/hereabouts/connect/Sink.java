@@ -30,15 +30,15 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the messages of a {@link SinkSession} to a user's Kafka topic, and acknowledges each to the edge when Kafka has
- * it. The producer retries for ever, so the order holds; meanwhile the edge's send window is the backpressure.
+ * Writes the messages of a {@link SinkSession} to a user's Kafka topic, and acknowledges each to the edge when Kafka
+ * has it. The producer retries for ever, so the order holds; meanwhile the edge's send window is the backpressure.
  */
 final class Sink implements Connector {
 
     private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Its one thread ends when idle. It is never shut down, since the MQTT client may use it after a disconnect. */
+    /** Its thread ends when idle. It is never shut down: the MQTT client may use it after a disconnect. */
     private final Executor writer = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), DaemonThreads.named("hereabouts-sink"));
 
@@ -93,6 +93,7 @@ final class Sink implements Connector {
 
     private static Map<String, Object> producerSettings(KafkaConnection kafka) {
         Map<String, Object> settings = kafka.producer("hereabouts-sink");
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) Integer.MAX_VALUE);
         // with more, the first batch for a new topic can be overtaken and then fails for ever (KAFKA-15591)

@@ -44,9 +44,9 @@ import org.slf4j.LoggerFactory;
  * The persistent MQTT session of a sink. It reconnects, and subscribes again if the edge has lost the session.
  * Messages must be {@linkplain Mqtt5Publish#acknowledge acknowledged}. Thread-safe.
  *
- * <p>MQTT cannot list the subscriptions of a session, so those of an earlier run cannot be removed. Therefore the client
- * id ends in a hash of what identifies them, the topic filters and the name: a new neighborhood, geofence or content
- * filter replaces the old one without a gap, and other topic filters begin a new session.
+ * <p>MQTT cannot list the subscriptions of a session, so those of an earlier run cannot be removed. Therefore the
+ * client id ends in a hash of what identifies them, the topic filters and the name. A changed neighborhood, geofence or
+ * content filter replaces the old one without a gap; other topic filters begin a new session.
  */
 final class SinkSession implements AutoCloseable {
 
@@ -92,21 +92,23 @@ final class SinkSession implements AutoCloseable {
         this.end = end;
         UserPropertyNames names = subscriber.names();
         this.subscribe = durable(id, subscriber.subscribe(), names);
-        this.connect = subscriber
-                .connect()
-                .extend()
-                .cleanStart(false)
-                .sessionExpiryInterval(EXPIRY.toSeconds())
-                .userProperties()
-                .add(names.eventTime(), EventTimeProperty.ALWAYS)
-                .applyUserProperties()
-                .build();
         this.client = subscriber
                 .client()
                 .identifier(clientId(id, subscribe, names))
                 .addConnectedListener(this::connected)
                 .addDisconnectedListener(this::disconnected)
                 .buildAsync();
+        this.connect = subscriber
+                .connect()
+                .extend()
+                // the library adds the client's credentials only to the first CONNECT
+                .simpleAuth(client.getConfig().getSimpleAuth().orElse(null))
+                .cleanStart(false)
+                .sessionExpiryInterval(EXPIRY.toSeconds())
+                .userProperties()
+                .add(names.eventTime(), EventTimeProperty.ALWAYS)
+                .applyUserProperties()
+                .build();
     }
 
     /** At QoS 1, with retained messages only the first time, and with a name unless it is plain. */
@@ -162,6 +164,11 @@ final class SinkSession implements AutoCloseable {
     }
 
     private void connected(MqttClientConnectedContext context) {
+        if (closing) {
+            // a reconnect that was already scheduled
+            var unused = client.disconnect();
+            return;
+        }
         boolean present = ((Mqtt5ClientConnectedContext) context).getConnAck().isSessionPresent();
         if (!wasConnected) {
             resumed = present;
@@ -182,8 +189,7 @@ final class SinkSession implements AutoCloseable {
         if (cause instanceof Mqtt5DisconnectException e
                 && e.getMqttMessage().getReasonCode() == Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER) {
             end.complete("Another sink has taken over session " + clientId() + "; give each an --id of its own");
-        } else if (!wasConnected
-                && cause instanceof Mqtt5ConnAckException e
+        } else if (cause instanceof Mqtt5ConnAckException e
                 && REFUSALS.contains(e.getMqttMessage().getReasonCode())) {
             end.complete("The " + edge() + " refused the connection: " + disconnected);
         }
@@ -198,6 +204,10 @@ final class SinkSession implements AutoCloseable {
 
     private void subscribe() {
         unsubscribed = "is subscribing";
+        sendSubscribe();
+    }
+
+    private void sendSubscribe() {
         var unused = client.subscribe(subscribe).whenComplete(this::subscribed);
     }
 
@@ -215,9 +225,7 @@ final class SinkSession implements AutoCloseable {
                 && e.getMqttMessage().getReasonCodes().contains(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED)) {
             // as while there is no resolver or no router
             unsubscribed = refusal;
-            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> {
-                var unused = client.subscribe(subscribe).whenComplete(this::subscribed);
-            });
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::sendSubscribe);
         } else if (!(cause instanceof MqttSessionExpiredException) && !closing) {
             end.complete(refusal);
         }

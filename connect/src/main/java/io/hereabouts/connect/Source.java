@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Source implements Connector, TopicFollower.Task {
 
     private static final int SESSION_TIMEOUT_MILLIS = 10_000;
+    private static final int MAX_PACED_BATCH = 1_000;
 
     private final SourceConfig config;
     private final String group;
@@ -37,6 +39,7 @@ final class Source implements Connector, TopicFollower.Task {
     private final TopicFollower follower;
     private final CompletableFuture<String> end = new CompletableFuture<>();
     private List<ConsumerRecord<byte[], byte[]>> batch = List.of();
+    private long dueNanos = System.nanoTime();
 
     private Source(SourceConfig config, String group, TopicReader reader, BatchPublisher publisher) {
         this.config = config;
@@ -61,6 +64,9 @@ final class Source implements Connector, TopicFollower.Task {
         consumer.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         // the partitions of a killed source wait this long
         consumer.putIfAbsent(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MILLIS);
+        if (config.rate() > 0) {
+            consumer.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Math.min(config.rate(), MAX_PACED_BATCH));
+        }
         BatchPublisher publisher = new BatchPublisher(config, settings, metrics);
         TopicReader reader = TopicReader.openUnfiltered(consumer);
         Source source = new Source(config, group, reader, publisher);
@@ -76,8 +82,12 @@ final class Source implements Connector, TopicFollower.Task {
     @Override
     public void poll() throws InterruptedException {
         if (batch.isEmpty()) {
+            TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
             offsets.position();
             batch = reader.poll();
+            if (config.rate() > 0) {
+                dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(batch.size()) / config.rate();
+            }
             publisher.add(batch);
         }
         publisher.flush();

@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param mapping from {@link Mapping#parseForRecords}
  * @param since the record timestamp at which to begin, unless the group has begun there already; null to go on from its
  *     committed offsets, or else from the beginning
+ * @param rate records a second at most; 0 for no limit
  * @param registry null if all values are plain JSON
  */
 public record SourceConfig(
-        String id, UserTopic topic, Mapping mapping, @Nullable Instant since, @Nullable RegistryClient registry)
+        String id,
+        UserTopic topic,
+        Mapping mapping,
+        @Nullable Instant since,
+        int rate,
+        @Nullable RegistryClient registry)
         implements ConnectorConfig {
 
     @Override

@@ -36,6 +36,7 @@ final class SourceOffsets implements ConsumerRebalanceListener {
     private final Set<TopicPartition> unpositioned = new HashSet<>();
     private final Map<TopicPartition, OffsetAndMetadata> uncommitted = new HashMap<>();
     private long committedNanos = System.nanoTime();
+    private boolean commitFails;
     private volatile boolean assigned;
 
     SourceOffsets(Consumer<byte[], byte[]> consumer, @Nullable Instant since) {
@@ -75,6 +76,10 @@ final class SourceOffsets implements ConsumerRebalanceListener {
         }
         Map<TopicPartition, Long> starts = since == null ? consumer.beginningOffsets(fresh) : offsetsAt(since, fresh);
         starts.forEach((partition, offset) -> {
+            OffsetAndMetadata before = committed.get(partition);
+            if (before != null && before.offset() < offset) {
+                LOG.warn("--since {} skips {} unread records of {}", since, offset - before.offset(), partition);
+            }
             consumer.seek(partition, offset);
             uncommitted.put(partition, new OffsetAndMetadata(offset, metadata));
         });
@@ -117,11 +122,15 @@ final class SourceOffsets implements ConsumerRebalanceListener {
         try {
             consumer.commitSync(uncommitted, COMMIT_TIMEOUT);
             uncommitted.clear();
+            commitFails = false;
         } catch (WakeupException e) {
             // meant for a poll
             commit();
         } catch (KafkaException e) {
-            LOG.debug("Offsets were not committed", e);
+            if (!commitFails) {
+                LOG.warn("Failed to commit offsets, so a restart would publish duplicates; retrying: {}", e.toString());
+            }
+            commitFails = true;
         }
     }
 

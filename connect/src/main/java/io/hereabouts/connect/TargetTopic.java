@@ -88,7 +88,7 @@ final class TargetTopic {
         return name;
     }
 
-    /** The event time, or now if Kafka could refuse that; milliseconds since 1970. Warns once if retention is shorter. */
+    /** The event time, or now if Kafka could refuse that; in milliseconds. Warns once if retention is shorter. */
     long timestamp(long eventTime, long now) {
         if (eventTime < 0 || eventTime > now || now - eventTime >= acceptedAge) {
             return now;
@@ -96,7 +96,7 @@ final class TargetTopic {
         if (now - eventTime > retainedAge && !warned) {
             warned = true;
             LOG.warn(
-                    "Event time {} is older than retention.ms of Kafka topic {}, so Kafka may delete such records at once;"
+                    "Event time {} is older than retention.ms of Kafka topic {}, which may delete it at once;"
                             + " raise it, or set message.timestamp.type=LogAppendTime",
                     Instant.ofEpochMilli(eventTime),
                     name);

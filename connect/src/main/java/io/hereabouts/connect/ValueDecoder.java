@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Conversions;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns the values of a user's Kafka topic into JSON. One that begins with a zero byte has the wire format of schema
  * registries; any other is taken to be JSON already. Avro's unions become their value and its decimals numbers. Each
- * schema is fetched once. Not thread-safe.
+ * schema that exists is fetched once. Not thread-safe.
  */
 final class ValueDecoder {
 
@@ -69,16 +68,20 @@ final class ValueDecoder {
                 case "JSON" -> framed -> Arrays.copyOfRange(framed, Framing.HEADER_BYTES, framed.length);
                 default -> refused("schema id " + id + " is " + type + ", expected AVRO or JSON");
             };
-        } catch (AvroRuntimeException e) {
+        } catch (RuntimeException e) {
+            // Avro's parser throws whatever exception happens to come
             return refused("schema id " + id + " is no valid Avro schema: " + e.getMessage());
         }
     }
 
     private static Schema parse(RegistryClient registry, JsonNode entry, Schema.Parser parser, Set<String> parsed)
-            throws ConnectorException, InterruptedException {
+            throws UndecodableException, ConnectorException, InterruptedException {
         for (JsonNode reference : entry.path("references")) {
             if (parsed.add(reference.path("name").asText())) {
-                parse(registry, registry.referenced(reference), parser, parsed);
+                JsonNode referenced = registry.referenced(reference)
+                        .orElseThrow(() ->
+                                new UndecodableException("the registry has no schema for the reference " + reference));
+                parse(registry, referenced, parser, parsed);
             }
         }
         return parser.setValidateDefaults(false).parse(entry.path("schema").asText());

@@ -1,6 +1,8 @@
 package io.hereabouts.replay;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** A line, or a Kafka record, that does not become a publication. */
 public final class BadLineException extends Exception {
@@ -17,6 +19,11 @@ public final class BadLineException extends Exception {
     /** What is wrong, in one word such as {@code json} or {@code time}. */
     public String reason() {
         return kind.tag();
+    }
+
+    /** Every {@link #reason}. */
+    public static List<String> reasons() {
+        return Stream.of(Kind.values()).map(Kind::tag).toList();
     }
 
     Kind kind() {

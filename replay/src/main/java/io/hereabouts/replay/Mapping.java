@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the rows of files, or Kafka records, become publications: which entity, which topic name, when, and with what payload. Read from
- * JSON, see {@code docs/guides/replay.md}. Immutable.
+ * How the rows of files, or Kafka records, become publications: which entity, which topic name, when, and with what
+ * payload. Read from JSON, see {@code docs/guides/replay.md}. Immutable.
  *
  * @param format of the lines, null to go by the extension of each file
  * @param fileColumns columns out of the names of the files

@@ -44,6 +44,13 @@ public final class SourceCommand extends ConnectorCommand {
     private @Nullable String since;
 
     @Option(
+            names = "--rate",
+            paramLabel = "RECORDS",
+            description =
+                    "at most so many a second, so that a long history does not overflow the queue of a subscriber")
+    private @Nullable Integer rate;
+
+    @Option(
             names = "--id",
             paramLabel = "NAME",
             description = "sources with the same name share the partitions and the offsets; default ${DEFAULT-VALUE}")
@@ -52,6 +59,9 @@ public final class SourceCommand extends ConnectorCommand {
     @Override
     ConnectorConfig config(TopicCatalogue topics) throws InputException {
         UserTopic input = userTopic("--from", topic, topics, "the source would read its own output");
+        if (rate != null && rate < 1) {
+            throw new InputException("--rate is " + rate + ", expected at least 1");
+        }
         Mapping read = mapping();
         String time = since;
         Instant from = time == null
@@ -60,7 +70,7 @@ public final class SourceCommand extends ConnectorCommand {
                         "--since: ",
                         () -> Instant.ofEpochMilli(
                                 EventWindow.ALL.from(time, read).from()));
-        return new SourceConfig(name("--id", id), input, read, from, registry());
+        return new SourceConfig(name("--id", id), input, read, from, rate == null ? 0 : rate, registry());
     }
 
     private Mapping mapping() throws InputException {

@@ -187,8 +187,9 @@ public final class KafkaPublicationSink implements PublicationSink {
     private void completed(@Nullable Exception e) {
         if (e == null) {
             acknowledged.incrementAndGet();
-        } else {
-            failure.compareAndSet(null, e);
+        } else if (failure.compareAndSet(null, e)) {
+            // later publications must not overtake the one that failed
+            producer.close(Duration.ZERO);
         }
         permits.release();
     }

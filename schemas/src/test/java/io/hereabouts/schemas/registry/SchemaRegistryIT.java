@@ -165,8 +165,10 @@ class SchemaRegistryIT {
             }
         }
         assertThat(withoutSubject)
-                .as("only what travels between a field edge and its uplink is in no Kafka topic")
-                .containsExactlyInAnyOrder(SchemaIds.RELAYED_PUBLICATION, SchemaIds.FIELD_REPORT, SchemaIds.MEMBERS);
+                .as(
+                        "only what a sink writes, or travels between a field edge and its uplink, is in no Kafka topic of ours")
+                .containsExactlyInAnyOrder(
+                        SchemaIds.RELAYED_PUBLICATION, SchemaIds.FIELD_REPORT, SchemaIds.MEMBERS, SchemaIds.ENVELOPE);
     }
 
     @Test
