@@ -72,7 +72,7 @@ class LeaseClaimIT {
         EdgeId edge = EdgeId.of("stopped");
         try (EdgeProducer producer = EdgeProducer.openWithoutTimeout(CONNECTION, "lease", List.of(TOPICS.edges()))) {
             CompactedTopicWriter edges = new CompactedTopicWriter(producer, TOPICS.edges(), acknowledgement -> {});
-            Lease lease = new Lease(edge, "d", 1, edges, Clock.systemUTC(), "run");
+            Lease lease = new Lease(edge, 1, edges, Clock.systemUTC(), "run");
             lease.renew();
             lease.end();
             lease.renew();

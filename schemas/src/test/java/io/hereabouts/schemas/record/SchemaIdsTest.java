@@ -88,8 +88,9 @@ class SchemaIdsTest {
         GenericData.Record lease = new GenericData.Record(retired);
         lease.put("host", "h");
         lease.put("generation", 1);
+        lease.put("ready", 2);
 
-        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", 1, 1, "", ""));
+        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", 1, 2, "", ""));
     }
 
     @Test
