@@ -24,11 +24,19 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
+    /**
+     * How long a tombstone makes the index ignore the late write of a zombie resolver: the compaction lag of
+     * {@code filters}. After that, a router that loads may find only the late write anyway, until the owning resolver
+     * has deleted it again.
+     */
+    private static final int TOMBSTONE_MINUTES = 10;
+
     private final int generation;
     private final EdgeTopics edges;
     private final RouterMetrics metrics;
     private ProcessorContext<byte[], Object> context;
     private FilterStore store;
+    private long lastOffset = -1;
 
     @SuppressWarnings("NullAway.Init") // Kafka Streams calls init first
     FilterProcessor(int generation, EdgeTopics edges, RouterMetrics metrics) {
@@ -42,6 +50,14 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
         context = toContext;
         store = toContext.getStateStore(RouterTopology.STORE);
         toContext.schedule(CHECK_INTERVAL, PunctuationType.WALL_CLOCK_TIME, this::check);
+        toContext.schedule(Duration.ofMinutes(1), PunctuationType.WALL_CLOCK_TIME, now -> ageTombstones());
+    }
+
+    /** Not while records that were loaded come again from the committed offset: their tombstones outdate them. */
+    private void ageTombstones() {
+        if (lastOffset >= store.owner()) {
+            store.index().ageTombstones(TOMBSTONE_MINUTES);
+        }
     }
 
     private void check(long now) {
@@ -59,6 +75,7 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
             return;
         }
         RecordMetadata source = context.recordMetadata().orElseThrow();
+        lastOffset = source.offset();
         try {
             if (key == null) {
                 throw new UndecodableException("no key");

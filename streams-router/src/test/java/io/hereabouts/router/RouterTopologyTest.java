@@ -108,6 +108,31 @@ class RouterTopologyTest {
     }
 
     @Test
+    void shouldKeepEachTombstoneForTenMinutes() {
+        router.start();
+        router.removeInterest(CENTRE, "#", "e1", 2);
+        router.passMinutes(1);
+        router.removeInterest(CENTRE, "#", "e2", 2);
+        router.passMinutes(10);
+
+        router.interest(CENTRE, "#", "e1", 1);
+        router.interest(CENTRE, "#", "e2", 1);
+        assertThat(router.readEdge("e1").appliedCount()).as("expired").isEqualTo(1);
+        assertThat(router.readEdge("e2").appliedCount()).isZero();
+    }
+
+    @Test
+    void shouldKeepTombstonesUntilItHasReadAgainWhatItLoaded() {
+        router.ownerIsAt(100);
+        router.startAt(0);
+        router.removeInterest(CENTRE, "#", "e1", 2);
+        router.passMinutes(60);
+
+        router.interest(CENTRE, "#", "e1", 1);
+        assertThat(router.readEdge("e1").appliedCount()).isZero();
+    }
+
+    @Test
     void shouldReplaceASliceAsAWhole() {
         router.start();
         router.slice(CENTRE, 1, "car-1", "car-2");

@@ -14,6 +14,7 @@ import io.hereabouts.schemas.record.Framing;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -122,6 +123,12 @@ final class SteppedRouter implements AutoCloseable {
         headers.add("epoch", FilterWriter.bytes(1)).add("version", FilterWriter.bytes(version));
         Objects.requireNonNull(filters).pipeInput(new TestRecord<>(key(id, filter, edge), null, headers, 0L));
         nextFilter++;
+    }
+
+    void passMinutes(int minutes) {
+        for (int i = 0; i < minutes; i++) {
+            Objects.requireNonNull(driver).advanceWallClockTime(Duration.ofMinutes(1));
+        }
     }
 
     void owner(String who) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each write carries (owner epoch, version). Writes may arrive in any order and more than once: a write older than
  * what is known has no effect, even if what is known is a removal; the latest {@code maxTombstones} removals are
- * remembered. A removal wins over a write of the same version. A slice without an interest matches nothing, nor does an
- * interest without a slice.
+ * remembered until they {@linkplain #ageTombstones expire}. A removal wins over a write of the same version. A slice
+ * without an interest matches nothing, nor does an interest without a slice.
  *
  * <p>The cost of a lookup does not depend on how many entities and topic filters there are. It grows with the
  * interests, shared ones included, of the neighborhoods that hold the entity, and with the plain subscriptions
@@ -186,6 +186,15 @@ public final class FilterIndex {
             forgetIfUnused(neighborhood);
             renumberFilters();
         }
+    }
+
+    /**
+     * Makes each remembered removal one tick older; the caller decides how long a tick is.
+     *
+     * @param maxTicks a removal that is then older is forgotten, so that an older write takes effect again
+     */
+    public void ageTombstones(int maxTicks) {
+        tombstones.age(maxTicks);
     }
 
     /** A group of {@code *} is kept like a neighborhood without a slice, which is found by its topic filter. */

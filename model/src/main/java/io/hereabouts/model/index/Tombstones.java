@@ -6,13 +6,14 @@ import java.util.Map;
 
 /**
  * Keeps a tombstone with the version of each of the latest removals, so that an older write that arrives after its
- * removal has no effect. Bounded: the removal that was remembered first is forgotten first, which is safe as far as the
- * log itself is in order. Not thread-safe.
+ * removal has no effect. Bounded in number and in {@linkplain #age age}: the removal that was remembered first is
+ * forgotten first, which is safe as far as the log itself is in order. Not thread-safe.
  */
 final class Tombstones {
 
     private final int limit;
     private final Map<Object, Version> latest = new LinkedHashMap<>();
+    private int ticks;
 
     /** @param limit how many removals are remembered, at least 1 */
     Tombstones(int limit) {
@@ -31,7 +32,7 @@ final class Tombstones {
 
     void remember(Object key, long epoch, long version) {
         latest.remove(key);
-        latest.put(key, new Version(epoch, version));
+        latest.put(key, new Version(epoch, version, ticks));
         if (latest.size() > limit) {
             Iterator<Object> oldest = latest.keySet().iterator();
             oldest.next();
@@ -45,5 +46,14 @@ final class Tombstones {
         }
     }
 
-    private record Version(long epoch, long version) {}
+    /** Makes each removal one tick older, and forgets those that are then older than so many ticks. */
+    void age(int maxTicks) {
+        ticks++;
+        Iterator<Version> oldest = latest.values().iterator();
+        while (oldest.hasNext() && ticks - oldest.next().tick > maxTicks) {
+            oldest.remove();
+        }
+    }
+
+    private record Version(long epoch, long version, int tick) {}
 }
