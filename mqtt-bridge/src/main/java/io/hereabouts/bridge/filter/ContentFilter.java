@@ -32,8 +32,11 @@ public final class ContentFilter {
     /** Characters of all cached expressions. Compiling takes a millisecond, and a fleet uses the same few. */
     private static final int CACHED_CHARACTERS = 100_000;
 
+    /** What an entry weighs besides its text: the program of even the shortest expression takes most of a kilobyte. */
+    private static final int ENTRY_CHARACTERS = 200;
+
     private static final LruCache<String, ContentFilter> CACHE =
-            new LruCache<>(CACHED_CHARACTERS, (text, filter) -> text.length());
+            new LruCache<>(CACHED_CHARACTERS, (text, filter) -> ENTRY_CHARACTERS + text.length());
 
     private final String expression;
     private final CelRuntime.Program program;

@@ -24,6 +24,16 @@ class ContentFilterTest {
                 .test(ContentFilter.compile(expression));
     }
 
+    @Test
+    void shouldCacheOnlyAFewHundredProgramsHoweverShortTheirExpressions() {
+        ContentFilter first = ContentFilter.compile("payload == -1");
+        assertThat(ContentFilter.compile("payload == -1")).isSameAs(first);
+        for (int i = 0; i < 500; i++) {
+            ContentFilter.compile("payload == " + i);
+        }
+        assertThat(ContentFilter.compile("payload == -1")).isNotSameAs(first).isEqualTo(first);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',
