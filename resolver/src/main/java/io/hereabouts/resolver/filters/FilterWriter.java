@@ -39,6 +39,8 @@ public final class FilterWriter implements AutoCloseable {
         this.replies = ReplyWriter.start(kafka, topics, metrics);
         Map<String, Object> settings = kafka.producer("hereabouts-resolver-filters");
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * KafkaConnection.MAX_FILTER_RECORD_BYTES);
+        // a decision begins a batch in many partitions, mostly for a few bytes, and the producer never frees a batch
+        settings.put(ProducerConfig.BATCH_SIZE_CONFIG, 16_384);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 20_000);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 20_000);
