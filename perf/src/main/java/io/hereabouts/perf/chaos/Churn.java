@@ -13,6 +13,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Target;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
@@ -51,6 +52,7 @@ final class Churn implements AutoCloseable {
     private static final int CLIENTS = 30;
     private static final int KIOSKS = 100;
     private static final long SESSION_SECONDS = 20;
+    private static final double MAX_FAILED_PERCENT = 1;
 
     /**
      * Topic names and entity ids that clients publish with. They recur, because an edge has caches by them that are
@@ -237,8 +239,14 @@ final class Churn implements AutoCloseable {
 
     void report(Result.Builder result) {
         result.figure(Measurement.single("churn, clients and world versions", "", (double) rounds.get()))
-                .figure(Measurement.single("churn, failed rounds", "", (double) failures.get()))
-                .figure(Measurement.single("churn, received", "copies", (double) received.get()));
+                .figure(Measurement.single("churn, received", "copies", (double) received.get()))
+                .target(failedRounds(failures.get(), rounds.get()));
+    }
+
+    /** The failed rounds among all; missed if there was no round. */
+    static Target failedRounds(long failed, long succeeded) {
+        double percent = failed + succeeded == 0 ? 100 : 100.0 * failed / (failed + succeeded);
+        return new Target("churn, failed rounds", "%", MAX_FAILED_PERCENT, percent);
     }
 
     @Override
