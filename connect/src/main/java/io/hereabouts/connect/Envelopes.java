@@ -99,7 +99,11 @@ public final class Envelopes {
                             .decode(payload.duplicate())
                             .toString());
         } catch (CharacterCodingException e) {
-            node.put("payloadBase64", Base64.getEncoder().encodeToString(payload.array()));
+            node.put(
+                    "payloadBase64",
+                    StandardCharsets.US_ASCII
+                            .decode(Base64.getEncoder().encode(payload.duplicate()))
+                            .toString());
         }
         return node.toString();
     }

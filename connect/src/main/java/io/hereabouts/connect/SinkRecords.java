@@ -45,7 +45,7 @@ record SinkRecords(TargetTopic target, SinkConfig.Format format, int schemaId, U
                 : Timestamps.parse(envelope.getEventTime()).orElse(now);
         byte[] key = utf8(Objects.requireNonNullElse(envelope.getEntity(), envelope.getTopic()));
         return new ProducerRecord<>(
-                target.name(), null, target.timestamp(eventTime, now), key, value(envelope), headers);
+                target.name(), null, target.timestamp(eventTime, now), key, value(publish, envelope), headers);
     }
 
     /** Whether a source has read the message from the Kafka topic that it is to be written to. */
@@ -58,9 +58,9 @@ record SinkRecords(TargetTopic target, SinkConfig.Format format, int schemaId, U
         return false;
     }
 
-    private byte[] value(Envelope envelope) {
+    private byte[] value(Mqtt5Publish publish, Envelope envelope) {
         return switch (format) {
-            case RAW -> envelope.getPayload().array();
+            case RAW -> publish.getPayloadAsBytes();
             case JSON -> utf8(Envelopes.json(envelope));
             case AVRO ->
                 ByteBuffer.wrap(Framing.encode(envelope)).putInt(1, schemaId).array();

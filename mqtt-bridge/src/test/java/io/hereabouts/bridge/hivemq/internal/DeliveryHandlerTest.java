@@ -147,7 +147,8 @@ class DeliveryHandlerTest {
         channel.writeOutbound(publish(QoS.AT_LEAST_ONCE, 1));
         handler.send(List.of(copy(2, FIRST), copy(1, FIRST + 1), copy(0, 0)), null);
         channel.writeOutbound(publish(QoS.AT_LEAST_ONCE, 2));
-        assertThat(written(channel)).containsExactly("PUBLISH 1", "PUBLISH 32768", "PUBLISH 0");
+        // the last is of QoS 0, whose packet id only marks it as the outbox's and is not sent
+        assertThat(written(channel)).containsExactly("PUBLISH 1", "PUBLISH 32768", "PUBLISH 32768");
 
         channel.writeInbound(new PUBREC(FIRST));
         handler.send(List.of(new Outbound.Release(FIRST)), null);
