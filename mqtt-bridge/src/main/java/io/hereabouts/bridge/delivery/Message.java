@@ -9,6 +9,8 @@ import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -94,6 +96,11 @@ public record Message(
     long time() {
         LonLat at = publication.getLocation();
         return at == null || at.getTime() == null ? publication.getEventTime() : at.getTime();
+    }
+
+    /** The same, so that it is delivered with the user property {@code event-time}. */
+    Message withEventTime(UserPropertyNames names) {
+        return new Message(key, EventTimeProperty.ensured(publication, names), hops, location, geofence);
     }
 
     /** As content filters see it. */

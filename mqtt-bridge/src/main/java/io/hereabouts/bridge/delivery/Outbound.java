@@ -21,7 +21,6 @@ public sealed interface Outbound {
      *
      * @param duplicate its DUP flag
      * @param expiresAt milliseconds since 1970, or {@link Long#MAX_VALUE}
-     * @param withEventTime whether it has {@code event-time} even if it happened when it arrived
      */
     record Publish(
             Recipient recipient,
@@ -29,7 +28,6 @@ public sealed interface Outbound {
             int packetId,
             boolean duplicate,
             long expiresAt,
-            boolean withEventTime,
             UserPropertyNames names)
             implements Outbound {
 
@@ -60,7 +58,7 @@ public sealed interface Outbound {
             if (message.location() != null && publication.getLocation().getShown()) {
                 each.accept(names.location(), message.location().toString());
             }
-            String eventTime = EventTimeProperty.added(publication, withEventTime, names);
+            String eventTime = EventTimeProperty.added(publication, names);
             if (eventTime != null) {
                 each.accept(names.eventTime(), eventTime);
             }

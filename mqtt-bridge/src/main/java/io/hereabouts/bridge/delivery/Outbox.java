@@ -339,13 +339,13 @@ public final class Outbox {
         if (!form.fits(copy.message)) {
             return DropReason.PACKET_TOO_LARGE;
         }
+        Message message = form.apply(copy.message, all.names);
         var packet = new Outbound.Publish(
                 copy.recipient,
-                form.apply(copy.message, all.names),
+                to.link.wantsEventTimes() ? message.withEventTime(all.names) : message,
                 copy.packetId,
                 duplicate,
                 copy.ref.expiresAt(),
-                to.link.wantsEventTimes(),
                 all.names);
         if (to.link.maxPacketBytes() < PacketSize.MAX && PacketSize.of(packet) > to.link.maxPacketBytes()) {
             return DropReason.PACKET_TOO_LARGE;

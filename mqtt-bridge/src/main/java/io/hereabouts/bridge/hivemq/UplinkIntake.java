@@ -114,7 +114,6 @@ final class UplinkIntake implements PublishIntake {
                 packetId,
                 duplicate,
                 Long.MAX_VALUE,
-                /* withEventTime= */ false,
                 UserPropertyNames.DEFAULT);
     }
 

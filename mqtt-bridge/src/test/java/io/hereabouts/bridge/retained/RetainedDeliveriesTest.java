@@ -208,7 +208,7 @@ class RetainedDeliveriesTest {
     void shouldSetRetainOnWhatComesAsPublishedOnlyWhereThatIsAskedFor(RetainFlag flag, boolean retain) {
         Recipient recipient = new Recipient("c", 1, List.of(), List.of(), flag, null);
         Message message = new Message("e", retained.message().publication(), 0, null, null);
-        assertThat(new Outbound.Publish(recipient, message, 1, false, 0, false, UserPropertyNames.DEFAULT).retain())
+        assertThat(new Outbound.Publish(recipient, message, 1, false, 0, UserPropertyNames.DEFAULT).retain())
                 .isEqualTo(retain);
     }
 }

@@ -19,18 +19,14 @@ public final class EventTimeProperty {
 
     private EventTimeProperty() {}
 
-    /**
-     * What the edge adds at delivery: the time of a device rule or a replay. Null if the publisher has sent one.
-     *
-     * @param always whether any other publication gets the time of its arrival
-     */
-    public static @Nullable String added(Publication publication, boolean always, UserPropertyNames names) {
+    /** What the edge adds at delivery: the time of a device rule or a replay. Null if the publisher has sent one. */
+    public static @Nullable String added(Publication publication, UserPropertyNames names) {
         LonLat at = publication.getLocation();
         Long time = at != null && at.getShown() ? at.getTime() : null;
         // one without publisher is an ordinary message that a field edge has from its uplink
         boolean isReplayed =
                 publication.getEdge().isEmpty() && !publication.getPublisher().isEmpty();
-        if ((time == null && !isReplayed && !always) || isSent(publication, names)) {
+        if ((time == null && !isReplayed) || isSent(publication, names)) {
             return null;
         }
         return Timestamps.format(time == null ? publication.getEventTime() : time);
@@ -42,9 +38,12 @@ public final class EventTimeProperty {
      * @param arrival here, in milliseconds since 1970
      */
     public static Publication ifLate(Publication publication, long arrival, UserPropertyNames names) {
-        if (arrival - publication.getEventTime() <= LATE_MILLIS
-                || isSent(publication, names)
-                || added(publication, /* always= */ false, names) != null) {
+        return arrival - publication.getEventTime() <= LATE_MILLIS ? publication : ensured(publication, names);
+    }
+
+    /** The publication with the property; with the time of its arrival at an edge, if it would get none otherwise. */
+    public static Publication ensured(Publication publication, UserPropertyNames names) {
+        if (isSent(publication, names) || added(publication, names) != null) {
             return publication;
         }
         List<UserProperty> properties = new ArrayList<>(publication.getUserProperties());

@@ -70,7 +70,6 @@ class DeliveryHandlerTest {
                 packetId,
                 false,
                 Long.MAX_VALUE,
-                false,
                 UserPropertyNames.DEFAULT);
     }
 
@@ -99,7 +98,6 @@ class DeliveryHandlerTest {
                         FIRST,
                         true,
                         60_000,
-                        false,
                         UserPropertyNames.DEFAULT)),
                 () -> reported.set(true));
 
