@@ -142,7 +142,7 @@ final class SinkSession implements AutoCloseable {
                 .map(Object::toString);
     }
 
-    private static String clientId(String id, Mqtt5Subscribe subscribe, UserPropertyNames names) {
+    static String clientId(String id, Mqtt5Subscribe subscribe, UserPropertyNames names) {
         List<String> filters = subscribe.getSubscriptions().stream()
                 .map(subscription -> subscription.getTopicFilter().toString())
                 .distinct()
