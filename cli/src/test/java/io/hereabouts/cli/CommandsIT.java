@@ -15,6 +15,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.FaultProxy;
@@ -566,7 +567,7 @@ class CommandsIT {
     private static Running running(String... sub) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        Running running = new Running(err, CompletableFuture.supplyAsync(() -> CommandResult.of(out, err, sub)));
+        Running running = new Running(err, Background.supply(() -> CommandResult.of(out, err, sub)));
         await().until(() -> err.toString().contains("subscribed") || running.result.isDone());
         return running;
     }

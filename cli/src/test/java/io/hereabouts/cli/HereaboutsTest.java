@@ -2,6 +2,7 @@ package io.hereabouts.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
 import java.io.ByteArrayInputStream;
@@ -353,7 +354,7 @@ class HereaboutsTest {
     @Test
     void shouldFailIfSubEndsBeforeItsSuback() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<Integer> code = CompletableFuture.supplyAsync(
+            CompletableFuture<Integer> code = Background.supply(
                     () -> run("sub", "-t", "a", "-p", String.valueOf(server.getLocalPort()), "--for", "2s"));
             try (Socket client = server.accept()) {
                 assertThat(client.getInputStream().read()).as("CONNECT").isEqualTo(0x10);

@@ -22,6 +22,7 @@ import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.ParentProcess;
@@ -504,11 +505,10 @@ class NamedSubscriptionIT {
     }
 
     private CompletableFuture<List<String>> mosquitto(String client, String filter, int count) {
-        CompletableFuture<List<String>> lines = CompletableFuture.supplyAsync(
+        CompletableFuture<List<String>> lines = Background.supply(
                 () -> run("mosquitto_sub", "-i", client, "-t", filter, "-C", "" + count, "-W", "60", "-F", "%t=%p")
                         .lines()
-                        .toList(),
-                task -> new Thread(task).start());
+                        .toList());
         awaitServed(open, client, any -> true);
         return lines;
     }

@@ -28,6 +28,7 @@ import io.hereabouts.testkit.oracle.Expected;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
+import io.hereabouts.testkit.process.Background;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -278,7 +279,7 @@ class PartitionExpansionIT {
             }
             MqttTestClient publisher = client(port, "publisher");
             awaitPlain(publisher);
-            publishing = CompletableFuture.runAsync(() -> publish(publisher));
+            publishing = Background.run(() -> publish(publisher));
         }
 
         private MqttTestClient client(int port, String id) {
@@ -372,7 +373,7 @@ class PartitionExpansionIT {
 
         Subacks(int port) {
             client = MqttTestClient.connected(port, "subacks", p -> arrived.add(MqttPackets.payload(p)));
-            subscribing = CompletableFuture.runAsync(this::run);
+            subscribing = Background.run(this::run);
         }
 
         private void run() {

@@ -26,6 +26,7 @@ import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
+import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -202,7 +203,7 @@ class RealTracksIT {
                 JSON.readTree(Path.of("../docs/examples/austin-buses.json").toFile());
         Mapping mapping = Mapping.load(Files.writeString(
                 directory.resolve("mapping.json"), json.put("qos", 2).toString()));
-        return CompletableFuture.runAsync(() -> {
+        return Background.run(() -> {
             try (KafkaPublicationSink sink = KafkaPublicationSink.open(edges.kafka, edges.topics)) {
                 Replay.run(
                         ReplayConfig.of(List.of(file), mapping),

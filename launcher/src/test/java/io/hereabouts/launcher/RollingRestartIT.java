@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.HaProxy;
 import io.hereabouts.testkit.process.Ports;
@@ -40,7 +41,7 @@ class RollingRestartIT {
             subscribers.forEach(subscriber -> subscriber.subscribe("t", MqttQos.EXACTLY_ONCE));
             MqttTestClient publisher = client(stack, proxy, "publisher");
             AtomicBoolean restarting = new AtomicBoolean(true);
-            CompletableFuture<Integer> sent = CompletableFuture.supplyAsync(() -> publish(publisher, restarting));
+            CompletableFuture<Integer> sent = Background.supply(() -> publish(publisher, restarting));
 
             for (ChildProcess edge : edges) {
                 assertThat(edge.terminate(SOON)).isEqualTo(ChildProcess.SIGTERM_EXIT_CODE);

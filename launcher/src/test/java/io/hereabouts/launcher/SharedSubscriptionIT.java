@@ -13,6 +13,7 @@ import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Background;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -108,19 +109,19 @@ class SharedSubscriptionIT {
                 .subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared")
                 .subscribe("come/#", 1, GroupMember.ELSEWHERE, "own");
         publish("come/a", 200);
-        CompletableFuture<Void> leaves = CompletableFuture.runAsync(() -> east2.unsubscribe("$share/g/come/#"));
+        CompletableFuture<Void> leaves = Background.run(() -> east2.unsubscribe("$share/g/come/#"));
         publish("come/a", 100);
-        leaves.join();
+        leaves.get();
         GroupMember west2 =
                 member(stack.west, "come-west-2", 0).subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared");
         publish("come/b", 100);
-        CompletableFuture<Void> returns = CompletableFuture.runAsync(
-                () -> east2.subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared"));
+        CompletableFuture<Void> returns =
+                Background.run(() -> east2.subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared"));
         publish("come/b", 100);
-        returns.join();
-        CompletableFuture<Void> ends = CompletableFuture.runAsync(west2::disconnect);
+        returns.get();
+        CompletableFuture<Void> ends = Background.run(west2::disconnect);
         publish("come/a", 200);
-        ends.join();
+        ends.get();
 
         List<GroupMember> all = List.of(east1, east2, west1, west2);
         assertNothingMissing("shared", all);
@@ -152,10 +153,10 @@ class SharedSubscriptionIT {
             all.add(leaves);
             publish("last", 60);
             boolean unsubscribes = round % 2 == 0;
-            CompletableFuture<Void> ends = CompletableFuture.runAsync(
-                    unsubscribes ? () -> leaves.unsubscribe("$share/g/last") : leaves::disconnect);
+            CompletableFuture<Void> ends =
+                    Background.run(unsubscribes ? () -> leaves.unsubscribe("$share/g/last") : leaves::disconnect);
             publish("last", 60);
-            ends.join();
+            ends.get();
             assertThat(leaves.numbers("shared")).isNotEmpty();
         }
         assertNothingMissing("shared", all);
@@ -171,17 +172,16 @@ class SharedSubscriptionIT {
         GroupMember first =
                 member(stack.east, "over-taken", 3_600).subscribe("$share/g/over", 1, GroupMember.ELSEWHERE, "shared");
         publish("over", 60);
-        CompletableFuture<GroupMember> here =
-                CompletableFuture.supplyAsync(() -> member(stack.east, "over-taken", 3_600));
+        CompletableFuture<GroupMember> here = Background.supply(() -> member(stack.east, "over-taken", 3_600));
         publish("over", 120);
-        GroupMember second = here.join();
+        GroupMember second = here.get();
         publish("over", 60);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> !second.numbers("shared").isEmpty());
-        CompletableFuture<GroupMember> there = CompletableFuture.supplyAsync(() ->
+        CompletableFuture<GroupMember> there = Background.supply(() ->
                 member(stack.west, "over-taken", 0).subscribe("$share/g/over", 1, GroupMember.ELSEWHERE, "shared"));
         publish("over", 120);
-        GroupMember third = there.join();
+        GroupMember third = there.get();
         publish("over", 60);
 
         List<GroupMember> all = List.of(stays, first, second, third);
@@ -200,9 +200,9 @@ class SharedSubscriptionIT {
         GroupMember here =
                 member(stack.west, "stop-here", 0).subscribe("$share/g/stop", 1, GroupMember.ELSEWHERE, "shared");
         publish("stop", 100);
-        CompletableFuture<Void> stops = CompletableFuture.runAsync(north::close);
+        CompletableFuture<Void> stops = Background.run(north::close);
         publish("stop", 500);
-        stops.join();
+        stops.get();
         // what it had not acknowledged is in its session
         GroupMember moved = member(stack.east, "stop-there", 0);
         assertNothingMissing("shared", List.of(there, here, moved));
@@ -381,8 +381,7 @@ class SharedSubscriptionIT {
                         .start()))
                 .process();
         List<String> lines = new CopyOnWriteArrayList<>();
-        var unused =
-                CompletableFuture.runAsync(() -> mosquitto.inputReader().lines().forEach(lines::add));
+        var unused = Background.run(() -> mosquitto.inputReader().lines().forEach(lines::add));
         await().atMost(SOON).until(() -> lines.stream().anyMatch(line -> line.startsWith("Subscribed")));
         GroupMember member =
                 member(stack.west, "real-west", 0).subscribe("$share/g/real/#", 1, GroupMember.ELSEWHERE, "real");

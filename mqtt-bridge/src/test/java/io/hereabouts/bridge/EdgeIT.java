@@ -16,9 +16,12 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Background;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -199,6 +202,32 @@ class EdgeIT {
                     assertThat(waitingFor(edge)).isEqualTo("the router has not applied partitions [0, 1, 2]"));
             pipeline.sendApplied = true;
             await().untilAsserted(() -> assertThat(waitingFor(edge)).isEqualTo("nothing"));
+        }
+    }
+
+    /** As an extension of HiveMQ, the edge shares its JVM with code that it does not know. */
+    @Test
+    void shouldTakeOverASessionWhileTheCommonPoolIsBusy() {
+        int threads = ForkJoinPool.getCommonPoolParallelism();
+        Semaphore busy = new Semaphore(0);
+        try (EdgeStack stack = new EdgeStack();
+                ScriptedPipeline pipeline = stack.pipeline()) {
+            int port = stack.edge("e").port();
+            MqttTestClient.create(port, "c").startSession(600).subscribe("t", MqttQos.AT_LEAST_ONCE);
+            for (int i = 0; i < threads; i++) {
+                ForkJoinPool.commonPool().execute(busy::acquireUninterruptibly);
+            }
+            await().until(() -> busy.getQueueLength() == threads);
+
+            try (MqttTestClient again = MqttTestClient.create(port, "c")) {
+                assertThat(Background.supply(() -> again.resumeSession(600)))
+                        .succeedsWithin(Duration.ofSeconds(10))
+                        .as("Session Present")
+                        .isEqualTo(true);
+                await().untilAsserted(() -> assertThat(pipeline.interests()).hasSize(1));
+            }
+        } finally {
+            busy.release(threads);
         }
     }
 

@@ -7,6 +7,7 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.process.Background;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ class GenerationAdminIT {
                 late.subscribe(List.of(topics.publications()));
                 await().until(() -> !late.poll(Duration.ofMillis(100)).isEmpty());
                 admin.delete(topics);
-                CompletableFuture<Void> commit = CompletableFuture.runAsync(late::commitSync);
+                CompletableFuture<Void> commit = Background.run(late::commitSync);
 
                 await().atMost(Duration.ofSeconds(20)).until(() -> admin.deleteGroup(group));
 

@@ -25,6 +25,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,7 +45,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -76,6 +79,9 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
     private final UserPropertyNames names;
     private final boolean persistent;
 
+    /** Its threads end when idle. It is never shut down: HiveMQ completes operations while it stops. */
+    private final ThreadPoolExecutor executor;
+
     /** By client, its last operation that has not completed. */
     private final Map<String, CompletableFuture<?>> operations = new ConcurrentHashMap<>();
 
@@ -86,6 +92,15 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
         this.clock = runtime.clock();
         this.names = runtime.config().names();
         this.persistent = runtime.config().isBrokerPersistent();
+        int threads = Runtime.getRuntime().availableProcessors();
+        this.executor = new ThreadPoolExecutor(
+                threads,
+                threads,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(),
+                DaemonThreads.named(runtime.clientId("broker")));
+        executor.allowCoreThreadTimeOut(true);
         runtime.checkReadiness(this::checkListener);
         runtime.afterStart(() -> runtime.own(this::stopping));
     }
@@ -101,7 +116,7 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
                 Services.clientService(),
                 Services.subscriptionStore(),
                 Services.adminService(),
-                new BrokerSessions(Services.clientService(), Services.retainedMessageStore()));
+                new BrokerSessions(Services.clientService(), Services.retainedMessageStore(), executor));
         running = true;
     }
 
@@ -310,14 +325,12 @@ public final class HiveMqBroker implements Broker, BrokerRetained {
      * Runs an operation after the client's earlier ones, and not on the calling thread, since HiveMQ reads its store at
      * once. Completes empty if it fails, as for a client that has gone, or if HiveMQ is not running.
      */
-    @SuppressWarnings("UnnecessaryMethodReference") // given the pool itself, the JDK starts a thread each on two cores
     private <T> CompletableFuture<Optional<T>> inOrder(String client, Supplier<CompletableFuture<T>> operation) {
         CompletableFuture<Optional<T>> result = new CompletableFuture<>();
         CompletableFuture<?> before = Objects.requireNonNullElse(operations.put(client, result), done());
 
         var unused = before.thenComposeAsync(
-                        done -> running ? operation.get() : CompletableFuture.<T>completedFuture(null),
-                        ForkJoinPool.commonPool()::execute)
+                        done -> running ? operation.get() : CompletableFuture.<T>completedFuture(null), executor)
                 .whenComplete((value, failure) -> {
                     if (failure != null) {
                         LOG.debug("HiveMQ failed to change the session of client {}: {}", client, failure.toString());

@@ -12,6 +12,7 @@ import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.testkit.city.RealCity;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Background;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -103,7 +104,7 @@ class BenchmarksIT {
 
         Busy(int port) {
             client = MqttTestClient.connected(port, "busy");
-            publishing = CompletableFuture.runAsync(this::publish);
+            publishing = Background.run(this::publish);
         }
 
         private void publish() {

@@ -13,7 +13,7 @@ import com.hivemq.persistence.clientsession.PendingWillMessages;
 import com.hivemq.persistence.retained.RetainedMessagePersistence;
 import io.hereabouts.bridge.subscription.Subscription;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Executor;
 
 /** What HiveMQ's SDK does not offer of its sessions and their queues. Thread-safe. */
 public final class BrokerSessions {
@@ -27,9 +27,11 @@ public final class BrokerSessions {
     private final ClientSessionPersistence sessions;
     private final ClientQueuePersistence queues;
     private final RetainedMessagePersistence retained;
+    private final Executor executor;
 
-    /** The sessions behind this service. */
-    public BrokerSessions(ClientService service, RetainedMessageStore store) {
+    /** The sessions behind this service; the futures that it returns complete on the executor. */
+    public BrokerSessions(ClientService service, RetainedMessageStore store, Executor executor) {
+        this.executor = executor;
         this.retained = (RetainedMessagePersistence) Fields.get(store, "retainedMessagePersistence");
         this.sessions = (ClientSessionPersistence) Fields.get(service, "clientSessionPersistence");
         this.queues = (ClientQueuePersistence) Fields.get(sessions, "clientQueuePersistence");
@@ -76,7 +78,7 @@ public final class BrokerSessions {
                         : adapt(retained.remove(topic)).thenApply(removed -> false));
     }
 
-    private static <T> CompletableFuture<T> adapt(ListenableFuture<T> future) {
-        return ListenableFutureConverter.toCompletable(future, ForkJoinPool.commonPool());
+    private <T> CompletableFuture<T> adapt(ListenableFuture<T> future) {
+        return ListenableFutureConverter.toCompletable(future, executor);
     }
 }
