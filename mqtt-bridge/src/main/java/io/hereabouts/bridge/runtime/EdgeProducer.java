@@ -44,6 +44,11 @@ public final class EdgeProducer implements AutoCloseable {
         int timeoutMillis = Math.toIntExact(timeout.toMillis());
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, timeoutMillis);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, Math.max(1, Math.min(timeoutMillis / 2, 30_000)));
+        if (!timeout.equals(NO_TIMEOUT)) {
+            // After an expired batch the producer bumps its epoch, and Kafka no longer recognizes a retry. A second
+            // request in flight could still be read from the old connection, and its records be stored twice.
+            settings.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
+        }
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0);
         settings.put(ProducerConfig.METADATA_MAX_IDLE_CONFIG, NEVER_IDLE_MILLIS);
         // By default the client forgets all topics as soon as no broker answers. Then a record would fail at once, not

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import io.hereabouts.testkit.kafka.KafkaProxy;
 import io.hereabouts.testkit.kafka.TestKafka;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,9 +34,8 @@ import org.junit.jupiter.api.Test;
 class NewTopicIT {
 
     private static final TestKafka KAFKA = TestKafka.shared();
-    private static final int BROKER =
-            URI.create("kafka://" + KAFKA.bootstrapServers()).getPort();
 
+    private final NotLeaderYet broker = new NotLeaderYet();
     private final TopicCatalogue topics = new TopicCatalogue(KAFKA.prefix(), 1, (short) 1, Duration.ofDays(1));
 
     @AfterAll
@@ -48,7 +47,7 @@ class NewTopicIT {
     @Test
     void shouldLoseTheFirstWriteToATopicThatWasNotProbed() throws Exception {
         TopicSpec topic = topics.deliveriesOf(EdgeId.of("unprobed"));
-        try (NewTopicProxy proxy = NewTopicProxy.before(BROKER)) {
+        try (KafkaProxy proxy = KafkaProxy.before(KAFKA, broker)) {
             KafkaConnection kafka = KafkaConnection.to(proxy.bootstrapServers());
             try (Admin admin = Admin.create(kafka.base("test"));
                     KafkaProducer<byte[], byte[]> producer = producer(kafka)) {
@@ -56,7 +55,7 @@ class NewTopicIT {
                         .all()
                         .get();
                 Future<RecordMetadata> first = send(producer, topic, "first");
-                assertThat(proxy.awaitFirst(30)).isTrue();
+                assertThat(broker.awaitFirst(30)).isTrue();
                 Future<RecordMetadata> second = send(producer, topic, "second");
 
                 assertThat(second.get().offset()).isZero();
@@ -71,12 +70,12 @@ class NewTopicIT {
     @Test
     void shouldLoseNothingOfATopicThatTopicAdminCreated() throws Exception {
         TopicSpec topic = topics.deliveriesOf(EdgeId.of("probed"));
-        try (NewTopicProxy proxy = NewTopicProxy.before(BROKER)) {
+        try (KafkaProxy proxy = KafkaProxy.before(KAFKA, broker)) {
             KafkaConnection kafka = KafkaConnection.to(proxy.bootstrapServers());
             try (TopicAdmin admin = new TopicAdmin(kafka, topics);
                     KafkaProducer<byte[], byte[]> producer = producer(kafka)) {
                 admin.create(List.of(topic));
-                assertThat(proxy.awaitFirst(0))
+                assertThat(broker.awaitFirst(0))
                         .as("the probe came when the broker did not lead yet")
                         .isTrue();
                 Future<RecordMetadata> first = send(producer, topic, "first");

@@ -1,0 +1,174 @@
+package io.hereabouts.testkit.kafka;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * A proxy before one broker, with which a test decides what becomes of each Produce request. Clients find no other way
+ * to the broker: its port is replaced in all responses. Requests and responses are the bytes of Kafka's protocol,
+ * without their size. Thread-safe.
+ */
+public final class KafkaProxy implements AutoCloseable {
+
+    private static final String HOST = "localhost";
+
+    /** Called on the thread of the connection, which reads no other request meanwhile. */
+    public interface Interceptor {
+        /** The request stays unanswered unless this forwards or answers it. */
+        void produce(byte[] request, Connection connection) throws IOException;
+    }
+
+    private final int broker;
+    private final Interceptor interceptor;
+    private final ServerSocket server;
+    private final List<Socket> clients = new CopyOnWriteArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
+        Thread thread = new Thread(work, "kafka-proxy");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private KafkaProxy(int broker, Interceptor interceptor) throws IOException {
+        this.broker = broker;
+        this.interceptor = interceptor;
+        this.server = new ServerSocket(0, 50, InetAddress.getByName(HOST));
+    }
+
+    /** A proxy on a free port of localhost, before a Kafka of one broker. */
+    public static KafkaProxy before(TestKafka kafka, Interceptor interceptor) throws IOException {
+        int broker = URI.create("kafka://" + kafka.bootstrapServers()).getPort();
+        KafkaProxy proxy = new KafkaProxy(broker, interceptor);
+        proxy.threads.execute(proxy::accept);
+        return proxy;
+    }
+
+    /** {@code host:port} for clients. */
+    public String bootstrapServers() {
+        return HOST + ":" + server.getLocalPort();
+    }
+
+    /** Whether the API key of the request is Produce. */
+    public static boolean isProduce(byte[] request) {
+        return ByteBuffer.wrap(request).getShort() == ApiKeys.PRODUCE.id;
+    }
+
+    /** Ends the clients' connections; they can make new ones. */
+    public void disconnect() throws IOException {
+        for (Socket client : clients) {
+            client.close();
+        }
+    }
+
+    private void accept() {
+        while (!server.isClosed()) {
+            try {
+                Socket client = server.accept();
+                clients.add(client);
+                threads.execute(new Connection(client, new Socket(HOST, broker))::serve);
+            } catch (IOException e) {
+                // the server socket was closed
+            }
+        }
+    }
+
+    /** A client's connection and its other half to the broker. Not thread-safe. */
+    public final class Connection {
+        private final Socket client;
+        private final Socket upstream;
+
+        private Connection(Socket client, Socket upstream) {
+            this.client = client;
+            this.upstream = upstream;
+        }
+
+        private void serve() {
+            try (client;
+                    upstream) {
+                while (true) {
+                    byte[] request = read(client);
+                    if (isProduce(request)) {
+                        interceptor.produce(request, this);
+                    } else {
+                        forward(request);
+                    }
+                }
+            } catch (IOException e) {
+                // the broker or the client is gone
+            }
+        }
+
+        /** Takes the client's next request; empty if none comes in this time. */
+        public Optional<byte[]> next(Duration timeout) throws IOException {
+            client.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+            try {
+                return Optional.of(read(client));
+            } catch (SocketTimeoutException e) {
+                return Optional.empty();
+            } finally {
+                client.setSoTimeout(0);
+            }
+        }
+
+        /** Sends the request to the broker, and its response to the client. */
+        public void forward(byte[] request) throws IOException {
+            respond(askBroker(request));
+        }
+
+        /** The broker's response, which the client does not get. */
+        public byte[] askBroker(byte[] request) throws IOException {
+            write(upstream, request);
+            return withProxyPort(read(upstream));
+        }
+
+        /** Sends a response to the client. */
+        public void respond(byte[] response) throws IOException {
+            write(client, response);
+        }
+    }
+
+    private static byte[] read(Socket socket) throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        byte[] frame = new byte[in.readInt()];
+        in.readFully(frame);
+        return frame;
+    }
+
+    private static void write(Socket socket, byte[] frame) throws IOException {
+        ByteBuffer sized = ByteBuffer.allocate(Integer.BYTES + frame.length);
+        socket.getOutputStream().write(sized.putInt(frame.length).put(frame).array());
+    }
+
+    /** The port stands behind the host, as four bytes. */
+    private byte[] withProxyPort(byte[] response) {
+        byte[] host = HOST.getBytes(StandardCharsets.UTF_8);
+        ByteBuffer bytes = ByteBuffer.wrap(response);
+        for (int i = 0; i + host.length + Integer.BYTES <= response.length; i++) {
+            if (ByteBuffer.wrap(response, i, host.length).equals(ByteBuffer.wrap(host))
+                    && bytes.getInt(i + host.length) == broker) {
+                bytes.putInt(i + host.length, server.getLocalPort());
+            }
+        }
+        return response;
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+        disconnect();
+        threads.shutdownNow();
+    }
+}
