@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.launcher.RetainedClient.Options;
+import io.hereabouts.testkit.process.Background;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -319,8 +320,7 @@ class RetainedIT {
                     List<CompletableFuture<?>> all = new ArrayList<>();
                     for (int number = 0; number < FEW; number++) {
                         if (number == round % (FEW + 1)) {
-                            all.add(CompletableFuture.runAsync(
-                                    () -> subscriber.subscribe(topic, Options.of(1, IN_ZONE))));
+                            all.add(Background.run(() -> subscriber.subscribe(topic, Options.of(1, IN_ZONE))));
                         }
                         all.add(publisher.send(publication(topic, 1, String.valueOf(number), "sensor/0")
                                 .retain(true)

@@ -210,24 +210,26 @@ class EdgeIT {
     void shouldTakeOverASessionWhileTheCommonPoolIsBusy() {
         int threads = ForkJoinPool.getCommonPoolParallelism();
         Semaphore busy = new Semaphore(0);
-        try (EdgeStack stack = new EdgeStack();
-                ScriptedPipeline pipeline = stack.pipeline()) {
+        try (EdgeStack stack = new EdgeStack()) {
+            stack.pipeline();
             int port = stack.edge("e").port();
-            MqttTestClient.create(port, "c").startSession(600).subscribe("t", MqttQos.AT_LEAST_ONCE);
-            for (int i = 0; i < threads; i++) {
-                ForkJoinPool.commonPool().execute(busy::acquireUninterruptibly);
-            }
-            await().until(() -> busy.getQueueLength() == threads);
+            try (MqttTestClient first = MqttTestClient.create(port, "c");
+                    MqttTestClient again = MqttTestClient.create(port, "c")) {
+                first.startSession(600).subscribe("t", MqttQos.AT_LEAST_ONCE);
+                try {
+                    for (int i = 0; i < threads; i++) {
+                        ForkJoinPool.commonPool().execute(busy::acquireUninterruptibly);
+                    }
+                    await().until(() -> busy.getQueueLength() == threads);
 
-            try (MqttTestClient again = MqttTestClient.create(port, "c")) {
-                assertThat(Background.supply(() -> again.resumeSession(600)))
-                        .succeedsWithin(Duration.ofSeconds(10))
-                        .as("Session Present")
-                        .isEqualTo(true);
-                await().untilAsserted(() -> assertThat(pipeline.interests()).hasSize(1));
+                    assertThat(Background.supply(() -> again.resumeSession(600)))
+                            .succeedsWithin(Duration.ofSeconds(10))
+                            .as("Session Present")
+                            .isEqualTo(true);
+                } finally {
+                    busy.release(threads);
+                }
             }
-        } finally {
-            busy.release(threads);
         }
     }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
@@ -41,10 +42,6 @@ class EdgeProducerIT {
         synchronized void stall(boolean now) {
             stalled = now;
             sinceStall = 0;
-        }
-
-        synchronized int unread() {
-            return unread.size();
         }
 
         @Override
@@ -84,7 +81,8 @@ class EdgeProducerIT {
 
             leader.stall(true);
             CompletableFuture<Boolean> givenUp = send(producer, "given up");
-            await("its retry").atMost(TIMEOUT).until(() -> leader.unread() == 2);
+            // the next record has to expire well after this one
+            await().during(TIMEOUT.dividedBy(2)).atMost(TIMEOUT).until(() -> !givenUp.isDone());
             CompletableFuture<Boolean> next = send(producer, "next");
             assertThat(givenUp.get()).isFalse();
             leader.stall(false);
@@ -112,7 +110,8 @@ class EdgeProducerIT {
             List<TopicPartition> partition = List.of(new TopicPartition(TOPIC, 0));
             consumer.assign(partition);
             consumer.seekToBeginning(partition);
-            while (!values.contains("after")) {
+            long end = Collections.max(consumer.endOffsets(partition).values());
+            while (values.size() < end) {
                 consumer.poll(TIMEOUT)
                         .forEach(record -> values.add(new String(record.value(), StandardCharsets.UTF_8)));
             }

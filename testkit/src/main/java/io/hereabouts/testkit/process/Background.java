@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 
 /**
  * Runs a task that blocks on a daemon thread of its own. The JDK's common pool will not do: on two cores it has one
- * thread, so a second task would wait for the first. Thread-safe.
+ * thread, so on JDK 25 a second task would wait for the first. Thread-safe.
  */
 public final class Background {
 
