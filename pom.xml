@@ -5,7 +5,7 @@
 
   <groupId>io.hereabouts</groupId>
   <artifactId>hereabouts-parent</artifactId>
-  <version>1.0.0</version>
+  <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Hereabouts</name>
   <description>Spatially aware publish/subscribe for MQTT 5 on Kafka</description>
@@ -42,8 +42,9 @@
     <avro.version>1.12.2</avro.version>
     <hivemq.version>2025.5</hivemq.version>
     <hivemq-client.version>1.3.13</hivemq-client.version>
-    <jackson.version>2.22.4</jackson.version>
-    <netty.version>4.1.137.Final</netty.version>
+    <jackson.version>2.23.1</jackson.version>
+    <netty.version>4.1.142.Final</netty.version>
+    <jetty.version>12.1.15</jetty.version>
     <jts.version>1.20.0</jts.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -53,6 +54,8 @@
     <!-- Where tests find the city data sets; tests that need them print a reason and skip where the folder is absent. -->
     <hereabouts.data>${maven.multiModuleProjectDirectory}/../shared/data</hereabouts.data>
     <skipITs>false</skipITs>
+    <!-- Jazzer instruments classes only while it fuzzes, because that would slow down the other tests in the JVM. -->
+    <fuzzing>false</fuzzing>
     <!-- JaCoCo puts its agent here -->
     <argLine/>
     <test.jvm.args>-Xmx2g</test.jvm.args>
@@ -86,6 +89,27 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jetty</groupId>
+        <artifactId>jetty-bom</artifactId>
+        <version>${jetty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jetty.ee10</groupId>
+        <artifactId>jetty-ee10-bom</artifactId>
+        <version>${jetty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bc-jdk18on-bom</artifactId>
+        <version>1.87</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -174,7 +198,7 @@
       <dependency><groupId>org.openstreetmap.pbf</groupId><artifactId>osmpbf</artifactId><version>1.6.1</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>4.36.2</version></dependency>
       <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>0.15.0</version></dependency>
-      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.9</version></dependency>
       <dependency><groupId>io.smallrye.config</groupId><artifactId>smallrye-config</artifactId><version>3.13.4</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>1.17.2</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>1.17.2</version></dependency>
@@ -262,6 +286,8 @@
             </includes>
             <systemPropertyVariables>
               <hereabouts.data>${hereabouts.data}</hereabouts.data>
+              <jazzer.hooks>${fuzzing}</jazzer.hooks>
+              <jazzer.instrument>io.hereabouts.**,org.locationtech.jts.**,dev.cel.**,com.google.re2j.**</jazzer.instrument>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -574,6 +600,20 @@
       </activation>
       <properties>
         <it.excluded.tags/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- With JAZZER_FUZZ=1, the fuzz target that -Dtest names searches for new inputs; see CONTRIBUTING.md. -->
+      <id>fuzz</id>
+      <activation>
+        <property>
+          <name>env.JAZZER_FUZZ</name>
+        </property>
+      </activation>
+      <properties>
+        <fuzzing>true</fuzzing>
+        <test.compiler.level>4</test.compiler.level>
+        <test.timeout.seconds>1800</test.timeout.seconds>
       </properties>
     </profile>
     <profile>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.hereabouts</groupId>
     <artifactId>hereabouts-parent</artifactId>
-    <version>1.0.0</version>
+    <version>2.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>hereabouts-mqtt-bridge</artifactId>
   <name>Hereabouts: mqtt-bridge</name>
@@ -100,6 +100,11 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
