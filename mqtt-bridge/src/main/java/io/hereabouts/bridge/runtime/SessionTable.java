@@ -5,12 +5,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Which clients are connected, where they are, and whose sessions are catching up. Owned by the edge's thread. */
 public final class SessionTable {
 
     private final Map<String, Long> connections = new HashMap<>();
     private final Set<String> catchingUp = new HashSet<>();
+    private final Map<String, String> users = new HashMap<>();
     private final ClientLocations locations;
 
     public SessionTable(ClientLocations locations) {
@@ -19,6 +21,21 @@ public final class SessionTable {
 
     public ClientLocations locations() {
         return locations;
+    }
+
+    /**
+     * The user whom the client's session belongs to, also while the client is offline. All anonymous clients have the
+     * user {@code ""}. One hash lookup.
+     *
+     * @return null without a security file, or if the client has no session at this edge
+     */
+    public @Nullable String userOf(String client) {
+        return users.get(client);
+    }
+
+    /** Sets the user before a session gets its first subscription; null after all listeners have removed it. */
+    public void setUser(String client, @Nullable String user) {
+        users.compute(client, (same, before) -> user);
     }
 
     public boolean isConnected(String client) {

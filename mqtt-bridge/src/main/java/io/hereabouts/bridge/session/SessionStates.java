@@ -71,6 +71,7 @@ final class SessionStates {
         Executor whenStored = task -> edge.loop().execute(() -> writer.whenStored(own, task));
         Session session = new Session(outbox, new ReceivedPublishes(received, whenStored), aclDigest);
         own.session = session;
+        table.setUser(own.client, own.claim.getUser());
         directory.opened(own.client, own.claim.getUser());
         return session;
     }
@@ -238,6 +239,7 @@ final class SessionStates {
         subscriptions.removeClient(own.client);
         table.locations().put(own.client, null, edge.now());
         listeners.forEach(listener -> listener.removed(own.client));
+        table.setUser(own.client, null);
     }
 
     /** Whether no will and no QoS 2 publication of the client is on its way to Kafka. */
