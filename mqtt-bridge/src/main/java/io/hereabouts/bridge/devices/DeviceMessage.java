@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.devices;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** A PUBLISH or a will as device rules see it. Its payload is parsed when a rule first asks. Not thread-safe. */
 public final class DeviceMessage {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Clients choose the field names, so Jackson must not keep them in its shared table. */
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build());
 
     final String topic;
     final String client;

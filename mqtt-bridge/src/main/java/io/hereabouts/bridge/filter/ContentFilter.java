@@ -1,7 +1,6 @@
 package io.hereabouts.bridge.filter;
 
 import dev.cel.runtime.CelEvaluationException;
-import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.bridge.runtime.LruCache;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -13,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Boolean CEL expression over {@code topic}, {@code entity}, {@code properties} and {@code payload}. It has no
- * comprehensions and only small, constant regular expressions, so its time is bounded by the size of the message.
+ * comprehensions and only small, constant regular expressions. An expression that could read a message more than 512
+ * times does not compile, so evaluation takes time in proportion to the size of the message.
  * Immutable and thread-safe; equal if the expressions are.
  */
 public final class ContentFilter {
@@ -38,13 +38,17 @@ public final class ContentFilter {
     private static final LruCache<String, ContentFilter> CACHE =
             new LruCache<>(CACHED_CHARACTERS, (text, filter) -> ENTRY_CHARACTERS + text.length());
 
+    /** About the time for one instruction of a regular expression and one character, which is the slowest step. */
+    private static final int NANOS_PER_STEP = 20;
+
     private final String expression;
-    private final CelRuntime.Program program;
+    private final Language.Compiled compiled;
     private final boolean readsPayload;
 
-    private ContentFilter(String expression, CelRuntime.Program program) {
+    /** Compiles the expression without the cache; see {@link #compile}. */
+    ContentFilter(String expression) {
         this.expression = expression;
-        this.program = program;
+        this.compiled = Language.compile(expression);
         this.readsPayload = expression.contains("payload");
     }
 
@@ -55,7 +59,7 @@ public final class ContentFilter {
             filter = CACHE.get(expression);
         }
         if (filter == null) {
-            filter = new ContentFilter(expression, Language.compile(expression));
+            filter = new ContentFilter(expression);
             synchronized (CACHE) {
                 CACHE.put(expression, filter);
             }
@@ -69,7 +73,7 @@ public final class ContentFilter {
 
     Verdict evaluate(CelVariableResolver message) {
         try {
-            return program.eval(message) instanceof Boolean holds
+            return compiled.program().eval(message) instanceof Boolean holds
                     ? (holds ? Verdict.TRUE : Verdict.FALSE)
                     : Verdict.FAILED;
         } catch (CelEvaluationException e) {
@@ -115,6 +119,16 @@ public final class ContentFilter {
             if (filter.readsPayload) {
                 var unused = variables.find("payload");
             }
+        }
+
+        /** The size of the largest variable in bytes, at most 64 KiB. A parsed JSON value counts as at least 8 bytes. */
+        public int size() {
+            return variables.size();
+        }
+
+        /** An estimate of the most CPU time that {@link #test} can take, in nanoseconds. */
+        public long worstCaseNanos(ContentFilter filter) {
+            return verdicts.containsKey(filter) ? 0 : NANOS_PER_STEP * filter.compiled.passes() * size();
         }
 
         public Verdict test(ContentFilter filter) {

@@ -13,7 +13,6 @@ import dev.cel.common.CelValidationException;
 import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableAst;
-import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.parser.CelStandardMacro;
@@ -21,6 +20,12 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelFunctionBinding;
 import dev.cel.runtime.CelFunctionOverload;
 import dev.cel.runtime.CelRuntime;
+import dev.cel.runtime.CelStandardFunctions;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.search.AbstractSearchProcessorFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -35,6 +40,21 @@ final class Language {
 
     /** Of the instructions of all patterns of an expression; each may run for every character of the subject. */
     private static final int MAX_INSTRUCTIONS = 256;
+
+    /** To ignore case, RE2 visits every character of a range. That takes milliseconds for a wide range. */
+    private static final int MAX_FOLDED_RANGES = 8;
+
+    private static final Pattern IGNORE_CASE = Pattern.compile("\\(\\?[msU]*i");
+    private static final Pattern WIDE_RANGE = Pattern.compile("-(?:\\\\?\\P{ASCII}|\\\\x\\{)");
+
+    /** The limit of {@link EvaluationCost#passes}. It allows the largest pattern beside many comparisons. */
+    private static final int MAX_PASSES = 2 * MAX_INSTRUCTIONS;
+
+    /** Up to this length of the substring, the JDK's search is fast on any input. */
+    private static final int SHORT_SUBSTRING = 16;
+
+    /** @param passes see {@link EvaluationCost#passes} */
+    record Compiled(CelRuntime.Program program, long passes) {}
 
     private static final Pattern STRING = Pattern.compile("([\"'])(?:\\\\.|(?!\\1).)*+\\1");
 
@@ -65,6 +85,12 @@ final class Language {
                         .maxParseRecursionDepth(MAX_DEPTH)
                         .build())
                 .setStandardMacros(CelStandardMacro.HAS)
+                .setStandardFunctions(CelStandardFunctions.newBuilder()
+                        .excludeFunctions(CelStandardFunctions.StandardFunction.CONTAINS)
+                        .build())
+                .addFunctionBindings(CelFunctionBinding.fromOverloads(
+                        "contains",
+                        CelFunctionBinding.from("contains_string", String.class, String.class, Language::contains)))
                 .addVar("topic", SimpleType.STRING)
                 .addVar("entity", SimpleType.STRING)
                 .addVar("properties", MapType.create(SimpleType.STRING, SimpleType.STRING))
@@ -91,8 +117,22 @@ final class Language {
         return cel.build();
     }
 
+    /** Searches in linear time. {@link String#contains} can take the product of the two lengths. */
+    private static boolean contains(String text, String substring) {
+        if (substring.length() <= SHORT_SUBSTRING) {
+            return text.contains(substring);
+        }
+        var search =
+                AbstractSearchProcessorFactory.newKmpSearchProcessorFactory(substring.getBytes(StandardCharsets.UTF_8));
+        return Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8)).forEachByte(search.newSearchProcessor())
+                >= 0;
+    }
+
     /** See {@link ContentFilter#compile}. */
-    static CelRuntime.Program compile(String expression) {
+    static Compiled compile(String expression) {
+        if (expression.length() > ContentFilter.MAX_LENGTH) {
+            throw invalid(-1, "has " + expression.length() + " characters, the limit is " + ContentFilter.MAX_LENGTH);
+        }
         // line breaks in a user property arrive as spaces, so it would take all later lines with it
         int comment = STRING.matcher(expression)
                 .replaceAll(literal -> " ".repeat(literal.group().length()))
@@ -102,21 +142,17 @@ final class Language {
         }
         try {
             CelAbstractSyntaxTree tree = CEL.compile(expression).getAst();
-            int instructions = CelNavigableAst.fromAst(tree)
-                    .getRoot()
-                    .allNodes()
-                    .map(CelNavigableExpr::expr)
-                    .filter(node -> node.callOrDefault().function().equals("matches"))
-                    .mapToInt(call -> checkPattern(
-                            call.call().args().get(call.call().args().size() - 1), tree.getSource()))
-                    .sum();
-            if (instructions > MAX_INSTRUCTIONS) {
+            callsOf("duration", tree).forEach(call -> literalArgument(call, tree.getSource()));
+            Map<CelExpr.CelCall, Integer> instructionsOfCall = checkPatterns(tree);
+            long passes = EvaluationCost.of(tree, call -> instructionsOfCall.getOrDefault(call, 1))
+                    .passes();
+            if (passes > MAX_PASSES) {
                 throw invalid(
                         0,
-                        "the patterns of matches have " + instructions + " RE2 instructions, the limit is "
-                                + MAX_INSTRUCTIONS);
+                        "the expression may read a message " + passes + " times, the limit is " + MAX_PASSES
+                                + "; join fewer values with +, or use shorter patterns");
             }
-            return CEL.createProgram(tree);
+            return new Compiled(CEL.createProgram(tree), passes);
         } catch (CelValidationException e) {
             CelIssue first = e.getErrors().get(0);
             throw invalid(first.getSourceLocation().getColumn(), first.getMessage());
@@ -125,13 +161,56 @@ final class Language {
         }
     }
 
-    /** Returns how many instructions it has. */
-    private static int checkPattern(CelExpr argument, CelSource source) {
+    private static List<CelExpr.CelCall> callsOf(String function, CelAbstractSyntaxTree tree) {
+        return CelNavigableAst.fromAst(tree)
+                .getRoot()
+                .allNodes()
+                .map(node -> node.expr().callOrDefault())
+                .filter(call -> call.function().equals(function))
+                .toList();
+    }
+
+    private record Literal(String text, int column) {}
+
+    /** Parsing a pattern or a duration takes more than linear time, so neither may come from a message. */
+    private static Literal literalArgument(CelExpr.CelCall call, CelSource source) {
+        CelExpr argument = call.args().get(call.args().size() - 1);
         int column = source.getPositionsMap().getOrDefault(argument.id(), 0);
         if (argument.constantOrDefault().getKind() != CelConstant.Kind.STRING_VALUE) {
-            throw invalid(column, "the pattern of matches must be a string literal");
+            throw invalid(column, "the argument of " + call.function() + " must be a string literal");
         }
-        String pattern = argument.constant().stringValue();
+        return new Literal(argument.constant().stringValue(), column);
+    }
+
+    /** Returns the number of RE2 instructions for each call of {@code matches}. */
+    private static Map<CelExpr.CelCall, Integer> checkPatterns(CelAbstractSyntaxTree tree) {
+        Map<CelExpr.CelCall, Integer> instructionsOfCall = new HashMap<>();
+        long foldedRanges = 0;
+        int instructions = 0;
+        for (CelExpr.CelCall call : callsOf("matches", tree)) {
+            Literal pattern = literalArgument(call, tree.getSource());
+            if (IGNORE_CASE.matcher(pattern.text).find()) {
+                foldedRanges += WIDE_RANGE.matcher(pattern.text).results().count();
+            }
+            if (foldedRanges > MAX_FOLDED_RANGES) {
+                throw invalid(
+                        pattern.column,
+                        "patterns with (?i) may have at most " + MAX_FOLDED_RANGES + " character ranges beyond ASCII");
+            }
+            instructions +=
+                    instructionsOfCall.computeIfAbsent(call, same -> checkPattern(pattern.text, pattern.column));
+            if (instructions > MAX_INSTRUCTIONS) {
+                throw invalid(
+                        pattern.column,
+                        "the patterns of matches have " + instructions + " RE2 instructions, the limit is "
+                                + MAX_INSTRUCTIONS);
+            }
+        }
+        return instructionsOfCall;
+    }
+
+    /** Returns the number of the pattern's RE2 instructions. */
+    private static int checkPattern(String pattern, int column) {
         double repetitions = REPETITION
                 .matcher(pattern)
                 .results()

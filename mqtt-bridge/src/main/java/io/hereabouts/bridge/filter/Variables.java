@@ -20,8 +20,11 @@ import java.util.Optional;
 /** The variables of a {@link ContentFilter} for one message. For one thread. */
 final class Variables implements CelVariableResolver {
 
-    private static final int MAX_PAYLOAD_BYTES = 64 << 10;
+    private static final int MAX_SIZE = 64 << 10;
     private static final int MAX_DEPTH = 64;
+
+    /** CEL visits all elements of a list or map whenever an expression uses it, so many small values are expensive. */
+    private static final int MAX_VALUES = 8_192;
 
     private static final ObjectMapper JSON = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
@@ -37,13 +40,26 @@ final class Variables implements CelVariableResolver {
     private final String entity;
     private final List<UserProperty> properties;
     private final ByteBuffer payload;
+    private final int propertyCharacters;
     private final Map<String, Optional<Object>> known = new HashMap<>(4);
+    private int payloadValues;
 
     Variables(String topic, String entity, List<UserProperty> properties, ByteBuffer payload) {
         this.topic = topic;
         this.entity = entity;
         this.properties = properties;
         this.payload = payload;
+        this.propertyCharacters = properties.stream()
+                .mapToInt(property ->
+                        property.getName().length() + property.getValue().length())
+                .sum();
+    }
+
+    /** See {@link ContentFilter.Input#size}. */
+    int size() {
+        int bytes = Math.max(topic.length(), Math.max(propertyCharacters, payload.remaining()));
+        int values = Math.max(properties.size(), payloadValues);
+        return Math.min(MAX_SIZE, Math.max(bytes, values * (MAX_SIZE / MAX_VALUES)));
     }
 
     @Override
@@ -51,39 +67,45 @@ final class Variables implements CelVariableResolver {
         return switch (name) {
             case "topic" -> Optional.of(topic);
             case "entity" -> Optional.of(entity);
-            case "properties" -> known.computeIfAbsent(name, absent -> Optional.of(firstValues()));
+            case "properties" -> known.computeIfAbsent(name, absent -> firstValues());
             case "payload" -> known.computeIfAbsent(name, absent -> json());
             default -> Optional.empty();
         };
     }
 
-    private Map<String, String> firstValues() {
+    private Optional<Object> firstValues() {
+        if (propertyCharacters > MAX_SIZE || properties.size() > MAX_VALUES) {
+            return Optional.empty();
+        }
         Map<String, String> first = new HashMap<>();
         properties.forEach(property -> first.putIfAbsent(property.getName(), property.getValue()));
-        return first;
+        return Optional.of(first);
     }
 
     private Optional<Object> json() {
-        if (payload.remaining() > MAX_PAYLOAD_BYTES) {
+        if (payload.remaining() > MAX_SIZE) {
             return Optional.empty();
         }
         try {
             JsonNode root = JSON.readTree(new ByteBufferBackedInputStream(payload.duplicate()));
-            return root.isMissingNode() ? Optional.empty() : Optional.of(value(root));
+            return root.isMissingNode()
+                    ? Optional.empty()
+                    : Optional.of(value(root)).filter(parsed -> payloadValues <= MAX_VALUES);
         } catch (IOException e) {
             return Optional.empty();
         }
     }
 
     /** As the CEL specification maps JSON: every number is a double. */
-    private static Object value(JsonNode node) {
+    private Object value(JsonNode node) {
+        payloadValues++;
         if (node.isObject()) {
             Map<String, Object> fields = new HashMap<>();
             node.properties().forEach(field -> fields.put(field.getKey(), value(field.getValue())));
             return fields;
         }
         if (node.isArray()) {
-            return node.valueStream().map(Variables::value).toList();
+            return node.valueStream().map(this::value).toList();
         }
         if (node.isNumber()) {
             return node.doubleValue();

@@ -45,6 +45,8 @@ class ContentFilterTest {
         payload.speed * 2 > 100 && 100 - payload.speed == 43 && payload.speed % 2 == 1; TRUE
         payload.speed / 2 == 28.5 && payload.speed in [56, 57] && 7 / 2 == 3; TRUE
         payload.speed > 60; FALSE
+        topic.contains('/') && ('ä long text that ends with ' + topic).contains('text that ends with a/b'); TRUE
+        ('a long text that ends with ' + topic).contains('text that ends with a/c'); FALSE
         'a' in payload.tags && payload.car.electric && payload.none == null; TRUE
         topic.matches('^a/.$') && entity.startsWith('bus/') && properties.k == 'first'; TRUE
         has(payload.height) && payload.height > 2; FALSE
@@ -58,6 +60,14 @@ class ContentFilterTest {
     }
 
     @Test
+    void shouldAcceptALongOrdinaryExpression() {
+        String comparisons = "payload.speed == 1 || ".repeat(70);
+        String sum = "payload.ratio + ".repeat(20) + "1 == 11";
+
+        assertThat(test(comparisons + sum, JSON)).isEqualTo(ContentFilter.Verdict.TRUE);
+    }
+
+    @Test
     void shouldRefuseACommentButNotSlashesInAString() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ContentFilter.compile("topic != 'a' // why && false"))
@@ -67,7 +77,13 @@ class ContentFilterTest {
 
     @Test
     void shouldFailOnlyIfItNeedsAPayloadThatIsNotJson() {
-        assertThat(List.of("on", "", "1 2", "[".repeat(10_000), "\"" + "x".repeat(70_000) + "\""))
+        assertThat(List.of(
+                        "on",
+                        "",
+                        "1 2",
+                        "[".repeat(10_000),
+                        "[" + "0,".repeat(8_191) + "0]",
+                        "\"" + "x".repeat(70_000) + "\""))
                 .allSatisfy(payload -> {
                     assertThat(test("payload != 1", payload)).isEqualTo(ContentFilter.Verdict.FAILED);
                     assertThat(test("topic == 'a/b'", payload)).isEqualTo(ContentFilter.Verdict.TRUE);
@@ -89,6 +105,9 @@ class ContentFilterTest {
         topic.matches('((a{100}){100}){100}'); repetition counts
         topic.matches('[ab]{300}'); RE2 instructions
         topic.matches('('); column 15
+        topic.matches('(?i)[a-яb-яc-яd-яe-яf-яg-яh-яi-я]'); at most 8 character ranges
+        duration(payload.age) > duration('1h'); the argument of duration must be a string literal
+        (topic + topic + topic).matches('[ab]{200}'); may read a message 611 times, the limit is 512
         """)
     void shouldSayWhatIsWrong(String expression, String expected) {
         assertThatIllegalArgumentException()
@@ -98,10 +117,6 @@ class ContentFilterTest {
 
     @Test
     void shouldRefuseOrEvaluateWhateverIsSent() {
-        fuzz(3_000);
-    }
-
-    static void fuzz(int expressions) {
         Random random = new Random(1);
         List<String> operands = List.of(
                 "payload",
@@ -138,7 +153,7 @@ class ContentFilterTest {
                 "(%s %s",
                 "dyn(%s) ? %s : 0");
         Set<ContentFilter.Verdict> seen = EnumSet.noneOf(ContentFilter.Verdict.class);
-        for (int i = 0; i < expressions; i++) {
+        for (int i = 0; i < 3_000; i++) {
             String expression = operands.get(random.nextInt(operands.size()));
             for (int depth = random.nextInt(1, 4); depth > 0; depth--) {
                 expression = String.format(

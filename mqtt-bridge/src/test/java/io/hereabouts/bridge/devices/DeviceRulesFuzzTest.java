@@ -1,0 +1,74 @@
+package io.hereabouts.bridge.devices;
+
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import com.code_intelligence.jazzer.mutation.annotation.NotNull;
+import com.code_intelligence.jazzer.mutation.annotation.WithLength;
+import com.code_intelligence.jazzer.mutation.annotation.WithUtf8Length;
+import io.hereabouts.bridge.config.InvalidFileException;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.testkit.fuzz.InputLimits;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A devices file is refused, or else its rules handle any message within a bounded time and memory. */
+class DeviceRulesFuzzTest {
+
+    private static final InputLimits LIMITS = new InputLimits(Duration.ofSeconds(2), 256L << 20);
+    private static final int MAX_PAYLOAD = 1 << 20;
+
+    private static final String FILE =
+            """
+            publish:
+              - topic: "tele/{username}/{path...}/state"
+                entity: "bus/{path}/{/id}"
+                location: {lon: /pos/0, lat: /pos/1, time: /t, accuracy: /acc}
+              - {topic: "+/{clientid}/#", entity: "{/a/b}"}
+            """;
+
+    static Stream<Arguments> seeds() {
+        String topic = "tele/user/a/b/state";
+        String digits = "1".repeat(MAX_PAYLOAD - 100);
+        return Stream.of(
+                seed(topic, "{\"id\":7,\"pos\":[13.4,\"52.5\"],\"t\":\"2024-03-01T12:00:00Z\",\"acc\":5}"),
+                seed(topic, "{\"id\":1e999,\"pos\":[180,-90],\"t\":-1e999,\"acc\":1e999}"),
+                seed("x/client", "{\"a\":{\"b\":\"\\ud800\"}}"),
+                seed("tele/user" + "/a".repeat(32_000) + "/state", "{\"id\":1}"),
+                seed(topic, "{\"pos\":[\"0." + digits + "\",1]}"),
+                seed(topic, "{\"id\":" + digits + "}"),
+                seed(topic, "[".repeat(MAX_PAYLOAD)),
+                seed(topic, "[" + "{},".repeat(MAX_PAYLOAD / 3 - 1) + "1]"));
+    }
+
+    private static Arguments seed(String topic, String payload) {
+        return arguments(FILE, topic, payload.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @MethodSource("seeds")
+    @FuzzTest(maxDuration = "10m")
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldRefuseOrApplyWithinLimits(
+            @NotNull String file,
+            @NotNull @WithUtf8Length(max = 65_535) String topic,
+            byte @NotNull @WithLength(max = MAX_PAYLOAD) [] payload) {
+        LIMITS.check(() -> {
+            DevicesFile rules;
+            try {
+                rules = DevicesFile.parse(file, DescriptorLimits.DEFAULT);
+            } catch (InvalidFileException refused) {
+                return;
+            }
+            PublishRule.Match match = rules.match(new DeviceMessage(topic, ByteBuffer.wrap(payload), "client", "user"));
+            if (match != null) {
+                match.entity((value, reason) -> {});
+                match.location((value, reason) -> {});
+            }
+        });
+    }
+}
