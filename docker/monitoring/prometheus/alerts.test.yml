@@ -144,7 +144,7 @@ tests:
   - name: bugs, not a fenced router
     interval: 1m
     input_series:
-      - {series: 'hereabouts_edge_ignored_total{reason="bug"}', values: 0x9 1x20}
+      - {series: 'hereabouts_edge_refused_total{reason="bug"}', values: 0x9 1x20}
       - {series: 'hereabouts_edge_ignored_total{reason="fenced_owner"}', values: 0x9 1x20}
       - {series: 'hereabouts_router_threads_died_total{instance="b"}', values: 0x9 1x20}
     promql_expr_test:

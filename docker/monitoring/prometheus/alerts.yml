@@ -81,7 +81,7 @@ groups:
 
       - alert: HereaboutsInternalError
         expr: |
-          increase(hereabouts_edge_ignored_total{reason=~"bug|failed_batch"}[5m]) > 0
+          increase(hereabouts_edge_refused_total{reason="bug"}[5m]) > 0
           or increase(hereabouts_router_threads_died_total[5m]) > 0
         labels: {severity: warning}
         annotations:

@@ -14,6 +14,7 @@ import io.hereabouts.bridge.hivemq.Interceptors;
 import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.runtime.Peers;
@@ -36,6 +37,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A running field edge: the broker, sessions and exact tests of an ordinary edge, on a journal in place of Kafka. It
@@ -63,7 +65,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         this.runtime = runtime;
         var devices = new Devices(runtime);
         var store = new JournalStore(config.directory().resolve("journal"));
-        var thread = runtime.own(new JournalThread(runtime.clientId("journal"), store));
+        var thread = runtime.own(new JournalThread(runtime, store));
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());
         var journal = new FieldJournal(store, space, runtime);
         var members = new StoredMembers(journal);
@@ -78,7 +80,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         var subscriptions = router.subscriptions;
         var stored = new JournalSessions(runtime, thread, store);
         var log = new JournalLog(runtime, thread, store, router);
-        var fanOut = new FanOut(subscriptions.table(), table, runtime.metrics(), System::nanoTime);
+        var fanOut = new FanOut(subscriptions.table(), table, runtime.metrics(), new CpuQuotas());
         var shared = SharedSubscriptions.local(runtime, stored.peers(), fanOut, subscriptions, log);
         var outboxes = new Outboxes(config.edge(), runtime.metrics(), runtime.clock(), log, fanOut, shared);
         var retained = new RetainedMessages(runtime, journal, router, outboxes);
@@ -160,7 +162,9 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         config.edge().mqtt().listeners().requireFree();
         EdgeRuntime runtime = new EdgeRuntime(config.edge(), registry, clock);
         try {
-            return new FieldEdge(config, runtime, new FieldMetrics(registry));
+            FieldEdge edge = new FieldEdge(config, runtime, new FieldMetrics(registry));
+            runtime.closeWhenFenced();
+            return edge;
         } catch (InterruptedException | RuntimeException e) {
             runtime.close();
             throw e;
@@ -219,6 +223,11 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     private long age(long time) {
         return time == 0 ? -1 : Math.max(0, runtime.now() - time) / 1_000;
+    }
+
+    /** Completes with the reason when the field edge stops by itself, which it does after an unexpected error. */
+    public CompletionStage<String> end() {
+        return runtime.end();
     }
 
     /** Dead if one of its threads has died, or its journal has failed for another reason than space. */

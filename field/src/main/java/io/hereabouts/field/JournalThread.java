@@ -1,6 +1,7 @@
 package io.hereabouts.field;
 
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,11 +22,16 @@ final class JournalThread implements Executor, AutoCloseable {
     private final List<Runnable> beforeSync = new CopyOnWriteArrayList<>();
     private final Deque<Runnable> afterSync = new ArrayDeque<>();
     private boolean scheduled;
+    private boolean failed;
     private volatile boolean closed;
 
     /** Closes the store when it is closed. */
-    JournalThread(String name, JournalStore store) {
-        this.loop = new EdgeLoop(name);
+    JournalThread(EdgeRuntime runtime, JournalStore store) {
+        this.loop = new EdgeLoop(runtime.clientId("journal"), error -> {
+            failed = true;
+            runtime.fail(error);
+        });
+        runtime.watchdog().watch("the journal thread", loop::probe);
         this.store = store;
     }
 
@@ -68,7 +74,7 @@ final class JournalThread implements Executor, AutoCloseable {
 
     private void commit() {
         scheduled = false;
-        if (closed) {
+        if (closed || failed) {
             return;
         }
         beforeSync.forEach(Runnable::run);

@@ -231,6 +231,7 @@ public final class Component implements AutoCloseable {
         health.watch(name, edge);
         edge.serve(endpoint);
         mqttPorts = edge.ports();
+        var unused = edge.end().thenAccept(end::complete);
     }
 
     private void router(Wiring wiring) throws Exception {

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -154,6 +155,11 @@ public final class EmbeddedStack implements AutoCloseable {
     /** {@code host:port} of Kafka. */
     public String kafkaServers() {
         return wiring.kafka().bootstrapServers();
+    }
+
+    /** Completes with the reason when the edge stops by itself; see {@link Edge#end}. */
+    public CompletionStage<String> end() {
+        return edge.end();
     }
 
     /** See {@link Edge#serve} and {@link SchemaRegistry}. */

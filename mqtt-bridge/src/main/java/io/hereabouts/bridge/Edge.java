@@ -21,6 +21,7 @@ import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.retained.RetainedPublications;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.SessionTable;
@@ -83,7 +84,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var generations = member.followGenerations(initial, writer, subscriptions);
         var statuses = new StatusTopics(runtime, subscriptions, broker::sendStatus);
         var logs = new KafkaDeliveryLog(runtime, generations);
-        var fanOut = new FanOut(subscriptions.table(), table, runtime.metrics(), System::nanoTime);
+        var fanOut = new FanOut(subscriptions.table(), table, runtime.metrics(), new CpuQuotas());
         var shared = SharedSubscriptions.start(runtime, sessionTopic.peers(), fanOut, store, writer, logs);
         var outboxes = new Outboxes(config, runtime.metrics(), runtime.clock(), logs, fanOut, shared);
         var retained = new RetainedPublications(runtime, writer, broker, generations, subscriptions, outboxes);
@@ -158,8 +159,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         EdgeRuntime runtime = new EdgeRuntime(config, registry, Clock.systemUTC());
         try {
             Edge edge = new Edge(runtime, host);
-            // not on the thread that noticed the loss: close() stops that one, too
-            runtime.end().thenRunAsync(edge::close, task -> new Thread(task, "hereabouts-edge-end").start());
+            runtime.closeWhenFenced();
             return edge;
         } catch (InterruptedException e) {
             runtime.close();
@@ -195,14 +195,14 @@ public final class Edge implements AutoCloseable, HealthCheck {
     }
 
     /**
-     * Completes with the reason when the edge has lost its lease. The edge then stops by itself; a HiveMQ that it was
-     * only installed in has to be stopped by the caller.
+     * Completes with the reason when the edge has lost its lease or met an unexpected error. The edge then stops by
+     * itself; a HiveMQ that it was only installed in has to be stopped by the caller.
      */
     public CompletionStage<String> end() {
         return runtime.end();
     }
 
-    /** Dead if one of its threads has died or it has lost its lease. */
+    /** Dead if one of its threads has failed or is stuck, or if it has lost its lease. */
     @Override
     public Optional<String> dead() {
         return runtime.dead();

@@ -20,7 +20,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,8 +45,9 @@ public final class UpCommand implements Callable<Integer> {
         ConsoleConfig.of(settings, Wiring.of(settings).kafka(), Map.of());
         ProcessHealth health = EmbeddedStack.health();
         PrintWriter out = spec.commandLine().getOut();
-        CountDownLatch end = new CountDownLatch(1);
-        ShutdownHook shutdown = ShutdownHook.onSignal(end::countDown);
+        // completes with the reason of a failure, or with an empty string after a signal
+        CompletableFuture<String> end = new CompletableFuture<>();
+        ShutdownHook shutdown = ShutdownHook.onSignal(() -> end.complete(""));
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
                 EmbeddedStack stack = EmbeddedStack.launch(
                         settings,
@@ -62,9 +63,13 @@ public final class UpCommand implements Callable<Integer> {
                     + endpoint.port() + ", data in " + settings.data().toAbsolutePath());
             out.println("console: " + console);
             out.flush();
-            end.await();
+            var unused = stack.end().thenAccept(end::complete);
+            String failure = end.get();
             health.stopping();
             drops(endpoint.metrics()).forEach(out::println);
+            if (!failure.isEmpty()) {
+                throw new FailedException(failure);
+            }
             return 0;
         } catch (StartException | IOException e) {
             throw new FailedException(String.valueOf(e.getMessage()));

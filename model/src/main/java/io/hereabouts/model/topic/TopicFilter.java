@@ -9,8 +9,8 @@ package io.hereabouts.model.topic;
 public record TopicFilter(String value) {
 
     /**
-     * A topic filter with more levels is served nowhere: HiveMQ finds no subscriber beyond 1,000 levels, and hidden
-     * topics need a few of them.
+     * The most levels of a topic filter or topic name that an edge accepts. Topic trees are searched recursively, HiveMQ
+     * finds no subscriber beyond 1,000 levels, and hidden topics need a few of those.
      */
     public static final int MAX_LEVELS = 900;
 
@@ -44,11 +44,7 @@ public record TopicFilter(String value) {
 
     /** How many levels it has, at least 1. */
     public int levels() {
-        int levels = 1;
-        for (int i = 0; i < value.length(); i++) {
-            levels += value.charAt(i) == '/' ? 1 : 0;
-        }
-        return levels;
+        return TopicSyntax.levels(value);
     }
 
     /** Whether this filter matches the name; linear in the shorter of the two. */

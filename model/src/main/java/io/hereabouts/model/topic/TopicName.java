@@ -1,7 +1,8 @@
 package io.hereabouts.model.topic;
 
 /**
- * A valid MQTT topic name (MQTT 5.0 §4.7): 1 to 65,535 bytes of UTF-8, no wildcards, no U+0000. Immutable.
+ * A valid MQTT topic name (MQTT 5.0 §4.7): 1 to 65,535 bytes of UTF-8, no wildcards, no U+0000. It has at
+ * most {@link TopicFilter#MAX_LEVELS} levels. Immutable.
  *
  * @param value the topic name as it travels
  */
@@ -12,6 +13,10 @@ public record TopicName(String value) {
 
     public TopicName {
         TopicSyntax.check(value, "topic name");
+        if (value.length() >= TopicFilter.MAX_LEVELS && TopicSyntax.levels(value) > TopicFilter.MAX_LEVELS) {
+            throw new IllegalArgumentException(
+                    "topic name has " + TopicSyntax.levels(value) + " levels, the limit is " + TopicFilter.MAX_LEVELS);
+        }
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             if (c == '+' || c == '#') {

@@ -32,4 +32,12 @@ final class TopicSyntax {
             throw new IllegalArgumentException(what + " has " + bytes + " bytes, the limit is " + MAX_BYTES);
         }
     }
+
+    static int levels(String value) {
+        int levels = 1;
+        for (int i = 0; i < value.length(); i++) {
+            levels += value.charAt(i) == '/' ? 1 : 0;
+        }
+        return levels;
+    }
 }

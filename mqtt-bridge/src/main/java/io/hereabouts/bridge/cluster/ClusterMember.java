@@ -63,6 +63,7 @@ public final class ClusterMember {
                 runtime.clock(),
                 runtime.runId());
         runtime.onFenced(lease::lose);
+        runtime.onFailure(producers.control()::abandon);
         EdgesLog log = runtime.own(new EdgesLog(config.kafka(), runtime.clientId("lease"), config.topics()));
         String predecessor = LeaseClaim.take(log, config.edge(), lease.record());
         LeaseWatch watch = runtime.own(LeaseWatch.start(

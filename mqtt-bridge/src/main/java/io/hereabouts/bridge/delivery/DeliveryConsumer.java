@@ -136,12 +136,14 @@ public final class DeliveryConsumer {
         try {
             lastBatch.get();
         } catch (ExecutionException e) {
-            runtime.metrics().ignored("failed_batch");
-            LOG.error("Unexpected error while dispatching deliveries; continuing", e.getCause());
+            // The edge is stopping, and must not deliver anything that comes after the failed batch.
+            return;
         }
         submitted = next;
-        lastBatch = CompletableFuture.runAsync(task, runtime.loop())
-                .thenComposeAsync(done -> to.capacity().get(), runtime.loop());
+        lastBatch = runtime.loop().compose(() -> {
+            task.run();
+            return to.capacity().get();
+        });
     }
 
     private void decode(ConsumerRecord<byte[], byte[]> record, List<Object> batch) {
@@ -171,9 +173,6 @@ public final class DeliveryConsumer {
             } catch (UndecodableException e) {
                 runtime.metrics().ignored("undecodable");
                 LOG.warn("Skipping a record before offset {}: {}", next, e.getMessage());
-            } catch (RuntimeException e) {
-                runtime.metrics().ignored("bug");
-                LOG.error("Unexpected error; skipping a record before offset {}", next, e);
             }
         }
         to.dispatcher().dispatchedUpTo(next);

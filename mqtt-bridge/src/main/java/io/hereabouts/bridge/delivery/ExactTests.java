@@ -1,57 +1,75 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.filter.ContentFilter;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.LruCache;
-import io.hereabouts.bridge.runtime.TimeBudget;
+import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tests subscriptions against a message: its geofence against their clients, and their geofences and content filters
- * against it (GeoBroker's producer check and consumer check). The time that polygons and content filters take is
- * charged to their clients. Those of a client that has used up its {@link TimeBudget} are skipped and counted, so that
- * it cannot stall the others. Owned by the edge's thread.
+ * against it (GeoBroker's producer check and consumer check). The CPU time that polygons and content filters take is
+ * charged to their clients. If a client exceeds its {@linkplain CpuQuotas quota}, its session is aborted: the client
+ * then neither stalls the others nor misses messages unaware. Owned by the edge's thread.
  */
 final class ExactTests {
 
-    private static final long MAX_BUDGET_BYTES = 16L << 20;
-    private static final int BUDGET_BYTES = 120;
+    private static final Logger LOG = LoggerFactory.getLogger(ExactTests.class);
 
-    private static final class Account {
-        final TimeBudget budget;
+    private static final long CLIENT_NANOS_PER_MESSAGE = 50_000;
+    private static final long USER_NANOS_PER_MESSAGE = 200_000;
+
+    /** Keeps a publisher of large messages from using up the quota of a subscriber with an ordinary content filter. */
+    private static final long USER_NANOS_PER_BYTE = 500;
+
+    private static final long MAX_CACHE_BYTES = 32L << 20;
+    private static final int ACCOUNT_BYTES = 180;
+
+    private static final SessionTable.Abort TOO_COSTLY = new SessionTable.Abort(
+            "too_costly",
+            ReasonCode.QUOTA_EXCEEDED,
+            "the session has ended because its geofences and content filters take too much CPU time; use simpler ones");
+
+    private final class Account {
+        final @Nullable String user;
+        final CpuQuotas.Quota quota;
         long lastMessage = -1;
         long lastDropped = -1;
 
-        Account(long now) {
-            this.budget = new TimeBudget(now);
+        Account(String client) {
+            this.user = sessions.userOf(client);
+            this.quota = quotas.open(client, user);
         }
     }
 
     private final SubscriptionTable table;
+    private final SessionTable sessions;
     private final EdgeMetrics metrics;
-    private final LongSupplier nanos;
-    private final DropLog log = new DropLog();
+    private final CpuQuotas quotas;
     private final LruCache<String, Account> accounts =
-            new LruCache<>(MAX_BUDGET_BYTES, (client, account) -> BUDGET_BYTES + 2 * client.length());
+            new LruCache<>(MAX_CACHE_BYTES, (client, account) -> ACCOUNT_BYTES + 2 * client.length());
     private @Nullable Message current;
     private ContentFilter.@Nullable Input input;
     private long messages;
 
-    /** @param nanos a monotonic clock */
-    ExactTests(SubscriptionTable table, EdgeMetrics metrics, LongSupplier nanos) {
+    ExactTests(SubscriptionTable table, SessionTable sessions, EdgeMetrics metrics, CpuQuotas quotas) {
         this.table = table;
+        this.sessions = sessions;
         this.metrics = metrics;
-        this.nanos = nanos;
+        this.quotas = quotas;
     }
 
     /** Whether the client is inside the message's geofence, if that has one. A field edge tests its clients itself. */
@@ -90,38 +108,46 @@ final class ExactTests {
                 subscription.client(),
                 subscription.options().qos(),
                 message,
+                filter == null ? 0 : content(message).worstCaseNanos(filter),
                 () -> covers(area, message.location()) && isTrue(filter, message));
     }
 
-    /** Detects the events of a message, unless the client has used up its time. */
+    /** Detects the events of a message, unless the client has exceeded its quota. */
     void detect(String client, Message message, Runnable detection) {
         select(message);
-        charged(client, message.publication().getQos(), message, () -> {
+        charged(client, message.publication().getQos(), message, 0, () -> {
             detection.run();
             return true;
         });
     }
 
-    private boolean charged(String client, int qos, Message message, BooleanSupplier test) {
-        long begin = nanos.getAsLong();
-        Account account = account(client, begin);
-        if (!account.budget.isAvailable(begin)) {
-            if (account.lastDropped != messages) {
-                account.lastDropped = messages;
-                metrics.dropped(
-                        DropReason.TOO_COSTLY,
-                        Math.min(qos, message.publication().getQos()));
-                log.dropped(
-                        client,
-                        DropReason.TOO_COSTLY,
-                        "its geofences and content filters take too long",
-                        TimeUnit.NANOSECONDS.toMillis(begin));
+    /** Runs a test at the client's expense. Returns false if the client's session is aborted. */
+    private boolean charged(String client, int qos, Message message, long estimate, BooleanSupplier test) {
+        Account account = account(client, message);
+        if (!sessions.isAborted(client)) {
+            if (account.quota.tryStart(estimate)) {
+                try {
+                    return test.getAsBoolean();
+                } catch (RuntimeException | StackOverflowError e) {
+                    // Stopping the edge would not help: the next edge would fail on the same session and message.
+                    LOG.error("Unexpected error while testing a message for client {}", client, e);
+                    sessions.abort(client, SessionTable.Abort.BUG);
+                    return false;
+                } finally {
+                    account.quota.stop();
+                }
             }
-            return false;
+            sessions.abort(client, TOO_COSTLY);
+            // The client's next session starts with a new allowance, but the debt of its user remains.
+            account = new Account(client);
+            accounts.put(client, account);
         }
-        boolean result = test.getAsBoolean();
-        account.budget.spend(nanos.getAsLong() - begin);
-        return result;
+        if (account.lastDropped != messages) {
+            account.lastDropped = messages;
+            metrics.dropped(
+                    DropReason.TOO_COSTLY, Math.min(qos, message.publication().getQos()));
+        }
+        return false;
     }
 
     @SuppressWarnings("ReferenceEquality") // the same delivery
@@ -133,15 +159,19 @@ final class ExactTests {
         }
     }
 
-    private Account account(String client, long now) {
+    private Account account(String client, Message message) {
         Account account = accounts.get(client);
-        if (account == null) {
-            account = new Account(now);
+        if (account == null || !Objects.equals(account.user, sessions.userOf(client))) {
+            account = new Account(client);
             accounts.put(client, account);
         }
         if (account.lastMessage != messages) {
             account.lastMessage = messages;
-            account.budget.spend(-TimeBudget.NANOS_PER_MESSAGE);
+            account.quota.earn(CLIENT_NANOS_PER_MESSAGE);
+            account.quota.earnForUser(
+                    messages,
+                    USER_NANOS_PER_MESSAGE
+                            + USER_NANOS_PER_BYTE * content(message).size());
         }
         return account;
     }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -19,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -39,12 +39,12 @@ public final class FanOut {
     private final EdgeMetrics metrics;
     private final ExactTests tests;
 
-    /** @param nanos a monotonic clock, for the time that each client's tests take */
-    public FanOut(SubscriptionTable table, SessionTable sessions, EdgeMetrics metrics, LongSupplier nanos) {
+    /** @param quotas limit the CPU time that each client's tests take */
+    public FanOut(SubscriptionTable table, SessionTable sessions, EdgeMetrics metrics, CpuQuotas quotas) {
         this.table = table;
         this.sessions = sessions;
         this.metrics = metrics;
-        this.tests = new ExactTests(table, metrics, nanos);
+        this.tests = new ExactTests(table, sessions, metrics, quotas);
         this.events = new Events(metrics, Events.MAX_BYTES);
         table.addListener(events);
     }
@@ -116,13 +116,7 @@ public final class FanOut {
             return List.of();
         }
         return events.detect(message.publication().getTopic(), handles, routed.fix(), (client, detection) -> {
-            if (!isNew.test(client) || !isInside(client, message)) {
-                return;
-            }
-            // catching up is faster than the fixes came, and has to find the same events
-            if (sessions.isCatchingUp(client)) {
-                detection.run();
-            } else {
+            if (isNew.test(client) && isInside(client, message)) {
                 tests.detect(client, message, detection);
             }
         });

@@ -220,11 +220,12 @@ public final class Outboxes {
                         () -> dropped(copy, DropReason.RETENTION)),
                 () -> {
                     flush();
-                    var unused = CompletableFuture.allOf(passed.toArray(CompletableFuture<?>[]::new))
-                            .whenComplete((done, failure) -> {
+                    EdgeLoop.watch(CompletableFuture.allOf(passed.toArray(CompletableFuture<?>[]::new))
+                            .handle((done, failure) -> {
                                 reassigning = false;
                                 reassign();
-                            });
+                                return null;
+                            }));
                 });
     }
 

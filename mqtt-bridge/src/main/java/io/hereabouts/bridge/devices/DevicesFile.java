@@ -81,8 +81,8 @@ public record DevicesFile(List<PublishRule> publish, Map<String, ConstraintParse
         return null;
     }
 
-    /** Whether what becomes of a message with this topic name may depend on {@code {username}}. */
-    public boolean dependsOnUser(String topic) {
-        return publish.stream().anyMatch(rule -> rule.dependsOnUser(topic));
+    /** Whether a rule may give a message with this topic name an entity or a location, whoever publishes it. */
+    public boolean maySupplyValues(String topic) {
+        return publish.stream().anyMatch(rule -> rule.maySupplyValues(topic));
     }
 }

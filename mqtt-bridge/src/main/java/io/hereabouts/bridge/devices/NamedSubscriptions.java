@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.devices;
 
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.security.Acl;
@@ -135,13 +136,13 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
     private void replace(Subscription served, Constraint wanted, SubscriptionService service) {
         Subscription.Key key = served.key();
         underWay.add(key);
-        var unused = service.replace(served, wanted).thenAccept(verdict -> {
+        EdgeLoop.watch(service.replace(served, wanted).thenAccept(verdict -> {
             underWay.remove(key);
             (verdict.code() == ReasonCode.SUCCESS ? due : failed).add(key);
             if (verdict.code() != ReasonCode.SUCCESS && verdict.code() != ReasonCode.QUOTA_EXCEEDED) {
                 suspend(served, verdict.reason(), service);
             }
-        });
+        }));
     }
 
     private void suspend(Subscription served, String why, SubscriptionService service) {

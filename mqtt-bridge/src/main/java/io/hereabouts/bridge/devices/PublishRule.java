@@ -110,8 +110,8 @@ public final class PublishRule {
         return index < 0 || levels.get(index).equals(value);
     }
 
-    boolean dependsOnUser(String topicName) {
-        return (variables.containsKey(USER) || topic.indexOf(USER) >= 0) && topic.match(topicName) != null;
+    boolean maySupplyValues(String topicName) {
+        return (entity != null || location != null) && topic.match(topicName) != null;
     }
 
     /** The rule with a message that it matches. Not thread-safe. */

@@ -65,7 +65,7 @@ public final class ClientReports {
      */
     public List<Served> served(String client) {
         return Futures.await(
-                loop.submit(() -> subscriptions.table().ofClient(client).stream()
+                loop.query(() -> subscriptions.table().ofClient(client).stream()
                         .map(each -> new Served(each, subscriptions.waitingFor(each)))
                         .toList()),
                 TIMEOUT,
@@ -130,7 +130,7 @@ public final class ClientReports {
         for (int from = 0; from < all.size(); from += SLICE) {
             List<T> slice = all.subList(from, Math.min(all.size(), from + SLICE));
             results.addAll(
-                    Futures.await(loop.submit(() -> slice.stream().map(onLoop).toList()), TIMEOUT, "list clients"));
+                    Futures.await(loop.query(() -> slice.stream().map(onLoop).toList()), TIMEOUT, "list clients"));
         }
         return results;
     }
@@ -163,7 +163,7 @@ public final class ClientReports {
     /** The checks of a publication for each of the client's subscriptions, named as {@link Explanation} does. */
     private List<Explanation.Path> check(String client, Probe probe) {
         return Futures.await(
-                loop.submit(() -> subscriptions.table().ofClient(client).stream()
+                loop.query(() -> subscriptions.table().ofClient(client).stream()
                         .filter(Subscription::isRouted)
                         .map(each -> new Explanation.Path(
                                 Explanation.name(each, subscriptions.edge()),

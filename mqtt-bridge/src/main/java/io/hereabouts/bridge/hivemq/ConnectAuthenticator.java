@@ -105,7 +105,8 @@ final class ConnectAuthenticator {
     private void checked(
             Connection connection, ConnectPacket connect, AuthenticationResult outcome, Async<SimpleAuthOutput> held) {
         if (outcome instanceof AuthenticationResult.Admitted admitted) {
-            Optional<AuthenticationResult.Denied> denied = checks.authorize(connection, connect, admitted)
+            Optional<AuthenticationResult.Denied> denied = checks.check(
+                            connection, connect, admitted.admission().user().orElse(""), Optional.of(admitted.acl()))
                     .map(refused -> new AuthenticationResult.Denied(
                             refused.metricTag(), refused.code(), refused.reason(), refused.reason()));
             if (denied.isEmpty()) {

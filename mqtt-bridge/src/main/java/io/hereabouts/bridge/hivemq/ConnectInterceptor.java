@@ -15,6 +15,7 @@ import com.hivemq.extension.sdk.api.interceptor.connect.ConnectInboundIntercepto
 import com.hivemq.extension.sdk.api.interceptor.connect.parameter.ConnectInboundInput;
 import com.hivemq.extension.sdk.api.interceptor.connect.parameter.ConnectInboundOutput;
 import com.hivemq.extension.sdk.api.packets.connect.ConnectPacket;
+import io.hereabouts.bridge.hivemq.internal.BrokerThreads;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.hivemq.internal.ReasonCodes;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
@@ -36,6 +37,7 @@ final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEv
 
     private static final String CHECKED = "hereabouts.checked";
 
+    private final BrokerThreads threads;
     private final ConnectChecks checks;
     private final Optional<ConnectAuthenticator> connectAuthenticator;
 
@@ -58,6 +60,7 @@ final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEv
     ConnectInterceptor(SessionConnection.Shared edge) {
         EdgeRuntime runtime = edge.runtime();
         this.edge = edge;
+        this.threads = new BrokerThreads(runtime.watchdog());
         this.checks = new ConnectChecks(runtime, edge.security(), edge.publishing(), edge.devices());
         this.connectAuthenticator = edge.security()
                 .access()
@@ -72,13 +75,11 @@ final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEv
     @Override
     public void onConnect(ConnectInboundInput input, ConnectInboundOutput output) {
         ConnectionInformation information = input.getConnectionInformation();
-
+        threads.discover(information);
         ConnectPacket connect = input.getConnectPacket();
-        if (connect.getWillPublish().isPresent() || !connect.getUserProperties().isEmpty()) {
+        if (connect.getWillPublish().isPresent()) {
             information.getConnectionAttributeStore().putAsString(CHECKED, "asked");
-            checked.put(
-                    information,
-                    checks.intercept(connect, input.getClientInformation().getClientId(), output.getConnectPacket()));
+            checked.put(information, checks.intercept(connect, output.getConnectPacket()));
         }
     }
 
@@ -99,15 +100,13 @@ final class ConnectInterceptor implements SimpleAuthenticator, ClientLifecycleEv
         String client = input.getClientInformation().getClientId();
         String address =
                 information.getInetAddress().map(InetAddress::getHostAddress).orElse("");
-        connections.put(
-                information,
-                new Connection(
-                        number,
-                        client,
-                        takeChecked(information),
-                        address,
-                        input.getConnectPacket(),
-                        edge.runtime().config().names()));
+        ConnectPacket connect = input.getConnectPacket();
+        Connection connection =
+                new Connection(number, client, takeChecked(information), address, connect, edge.runtime());
+        if (connectAuthenticator.isEmpty()) {
+            checks.check(connection, connect, connection.user(), Optional.empty());
+        }
+        connections.put(information, connection);
     }
 
     /**

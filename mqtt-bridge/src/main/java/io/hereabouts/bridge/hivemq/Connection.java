@@ -4,10 +4,13 @@ import com.hivemq.extension.sdk.api.auth.SubscriptionAuthorizer;
 import com.hivemq.extension.sdk.api.packets.connect.ConnectPacket;
 import com.hivemq.extension.sdk.api.packets.general.MqttVersion;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
+import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,7 +32,7 @@ final class Connection {
     /** Whether HiveMQ has a will for it that is published only after a delay. */
     final boolean hasDelayedPlainWill;
 
-    /** Replaced once, before the client is admitted, if its will is {@linkplain CheckedConnect#deferred deferred}. */
+    /** Replaced once by {@link ConnectChecks}, before the client is admitted. */
     volatile CheckedConnect connect;
 
     /** The address of the client, for the audit log. */
@@ -37,6 +40,8 @@ final class Connection {
 
     /** The user name of the CONNECT, which proves nothing. */
     private final String userName;
+
+    private final CpuQuotas quotas;
 
     private @Nullable ClientPipeline pipeline;
     private @Nullable Permissions permissions;
@@ -54,7 +59,9 @@ final class Connection {
             CheckedConnect checked,
             String address,
             ConnectPacket connect,
-            UserPropertyNames names) {
+            EdgeRuntime runtime) {
+        UserPropertyNames names = runtime.config().names();
+        this.quotas = runtime.connectionQuotas();
         this.address = address;
         this.userName = connect.getUserName().orElse("");
         this.number = number;
@@ -125,6 +132,16 @@ final class Connection {
     /** The user that the client has proved to be; before that, the user name in its CONNECT. */
     synchronized String user() {
         return admission == null ? userName : admission.user().orElse("");
+    }
+
+    /** Creates a quota for work that HiveMQ's threads do for this connection. The client must have been admitted. */
+    synchronized CpuQuotas.Quota openQuota() {
+        return quotas.open(client, admission == null ? null : user());
+    }
+
+    /** Tells the client by a DISCONNECT that it has exceeded a quota, when no acknowledgement can say so. */
+    void disconnectAsTooCostly(String reason) {
+        pipeline().ifPresent(open -> open.disconnect(ReasonCode.QUOTA_EXCEEDED, reason));
     }
 
     /** Sets a task that is cancelled when the connection ends. */

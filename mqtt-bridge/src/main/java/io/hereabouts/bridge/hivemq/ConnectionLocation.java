@@ -88,7 +88,7 @@ final class ConnectionLocation {
         last = to == null ? null : LastLocation.after(last, to, runtime.now());
         durable |= stores;
         if (scheduled == null) {
-            scheduled = DONE.thenComposeAsync(done -> apply(), runtime.loop());
+            scheduled = runtime.loop().compose(this::apply);
         }
         return scheduled;
     }

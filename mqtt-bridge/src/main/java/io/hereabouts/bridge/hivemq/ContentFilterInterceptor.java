@@ -10,8 +10,8 @@ import com.hivemq.extension.sdk.api.packets.general.Qos;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
 import io.hereabouts.bridge.delivery.Outbox;
 import io.hereabouts.bridge.filter.ContentFilter;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.runtime.TimeBudget;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -42,13 +42,15 @@ import java.util.stream.Stream;
  */
 final class ContentFilterInterceptor implements PublishOutboundInterceptor {
 
+    private static final long NANOS_PER_MESSAGE = 250_000;
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
     private final EdgeRuntime runtime;
     private final HiveMqBroker broker;
     private final String client;
+    private final Connection connection;
     private final ClientContext context;
-    private final TimeBudget budget = new TimeBudget(System.nanoTime());
+    private final CpuQuotas.Quota quota;
 
     /** Those that HiveMQ may have already, and send retained messages for, while the edge does not serve them yet. */
     private final List<Subscription> requested = new CopyOnWriteArrayList<>();
@@ -58,10 +60,12 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
 
     private final AtomicBoolean installed = new AtomicBoolean();
 
-    ContentFilterInterceptor(EdgeRuntime runtime, HiveMqBroker broker, String client, ClientContext context) {
+    ContentFilterInterceptor(EdgeRuntime runtime, HiveMqBroker broker, Connection connection, ClientContext context) {
         this.runtime = runtime;
         this.broker = broker;
-        this.client = client;
+        this.client = connection.client;
+        this.connection = connection;
+        this.quota = connection.openQuota();
         this.context = context;
     }
 
@@ -221,19 +225,20 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
                 publish.getPayload().orElse(ByteBuffer.allocate(0)));
         List<Subscription> passed = new ArrayList<>();
         boolean skipped = false;
-        budget.spend(-TimeBudget.NANOS_PER_MESSAGE);
+        quota.earn(NANOS_PER_MESSAGE);
         for (Subscription each : matching) {
             ContentFilter filter = each.constraint().contentFilter();
-            if (filter != null) {
-                message.prepare(filter);
+            if (filter == null) {
+                passed.add(each);
+                continue;
             }
-            long begin = System.nanoTime();
-            if (filter != null && !budget.isAvailable(begin)) {
+            message.prepare(filter);
+            if (!quota.tryStart(message.worstCaseNanos(filter))) {
                 skipped = true;
                 continue;
             }
-            ContentFilter.Verdict verdict = filter == null ? ContentFilter.Verdict.TRUE : message.test(filter);
-            budget.spend(System.nanoTime() - begin);
+            ContentFilter.Verdict verdict = message.test(filter);
+            quota.stop();
             if (verdict == ContentFilter.Verdict.TRUE) {
                 passed.add(each);
             } else if (verdict == ContentFilter.Verdict.FAILED) {
@@ -242,6 +247,7 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
         }
         if (skipped && passed.isEmpty()) {
             runtime.metrics().dropped(DropReason.TOO_COSTLY, publish.getQos().getQosNumber());
+            connection.disconnectAsTooCostly("the client's content filters take too much CPU time; use simpler ones");
         }
         return passed;
     }

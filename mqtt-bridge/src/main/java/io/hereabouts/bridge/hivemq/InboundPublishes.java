@@ -8,8 +8,8 @@ import io.hereabouts.bridge.hivemq.internal.PublishIntake;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.runtime.TimeBudget;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.Publication;
@@ -17,7 +17,6 @@ import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -38,6 +37,10 @@ final class InboundPublishes implements PublishIntake {
     private static final Logger LOG = LoggerFactory.getLogger(InboundPublishes.class);
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
+    // The allowance for parsing a geofence. An ordinary polygon takes a small part of it.
+    private static final long NANOS_PER_GEOFENCE = 200_000;
+    private static final long NANOS_PER_CHARACTER = 1_000;
+
     private final EdgeRuntime runtime;
     private final Security security;
     private final Publishing publishing;
@@ -46,7 +49,7 @@ final class InboundPublishes implements PublishIntake {
     private final ReceivedPublishes received;
     private final PublicationRecords records;
     private final ConnectionLocation location;
-    private final TimeBudget budget = new TimeBudget(System.nanoTime());
+    private final CpuQuotas.Quota quota;
 
     /** Once true, its located messages are keyed by topic name as retained ones are, to stay in order with them. */
     private boolean retains;
@@ -62,6 +65,7 @@ final class InboundPublishes implements PublishIntake {
         this.publishing = edge.publishing();
         this.devices = edge.devices();
         this.connection = connection;
+        this.quota = connection.openQuota();
         this.received = received;
         this.records = new PublicationRecords(runtime);
     }
@@ -97,29 +101,18 @@ final class InboundPublishes implements PublishIntake {
         if (topic.equals(ConnectionLocation.TOPIC)) {
             return report(publish);
         }
-        PublishRule.Match rule =
-                PublicationRecords.rule(devices.current(), publish, connection.client, connection.user());
+        RefusedException.throwIfPresent(PublishRules.checkTopicNames(topic, publish.getResponseTopic()));
+        PublishRule.Match rule = PublicationRecords.rule(
+                devices.current(), publish, connection.client, connection.user(), connection.acl());
         List<String> entities = records.entities(publish, rule);
-        Placement own = readPlacement(publish, rule);
-        if (own.location() != null) {
-            location.checkNotPinned();
-        }
-        Location ofEntity = entities.isEmpty() ? null : publishing.points().of(entities.get(0));
-        Placement placement = own.orAt(ofEntity == null ? location.current() : new ReportedLocation(ofEntity));
         if (!entities.isEmpty()) {
-            PublishRules.Decision decision = publishing
-                    .rules()
-                    .decide(
-                            PublicationRecords.facts(publish, entities),
-                            entity -> isPermitted(publish)
-                                    && security.mayPublish(connection.acl(), topic, Optional.of(entity)));
-            return decision instanceof PublishRules.Accept accepted
-                    ? new Taken(write(publish, placement, accepted.entity().value()))
-                    : refuse(publish, (PublishRules.Refuse) decision);
+            return aboutEntity(publish, entities, rule);
         }
         if (!security.mayPublish(connection.acl(), topic, Optional.empty())) {
             return refuse(publish, PublishRules.notAuthorized(topic, Optional.empty()));
         }
+        Placement own = readPlacement(publish, rule);
+        Placement placement = own.orAt(location.current());
         if (!placement.isEmpty()) {
             // a gateway does not move to a device whose id is missing
             return located(publish, placement, rule != null && rule.isAboutEntity() ? null : own.location());
@@ -144,23 +137,51 @@ final class InboundPublishes implements PublishIntake {
                 publish.getRetain() && isPermitted(publish) ? publishing.retainedByBroker(topic, isEmpty) : DONE);
     }
 
-    /** Every edge that gets the message reads its geofence as well, so the time for that is limited here. */
-    private Placement readPlacement(PublishPacket publish, PublishRule.@Nullable Match rule) throws RefusedException {
-        UserPropertyNames names = runtime.config().names();
-        if (publish.getUserProperties().getFirst(names.geofence()).isEmpty()) {
-            return records.placement(publish, rule);
+    private Outcome aboutEntity(PublishPacket publish, List<String> entities, PublishRule.@Nullable Match rule)
+            throws RefusedException {
+        PublishRules.Decision decision = publishing
+                .rules()
+                .decide(
+                        PublicationRecords.facts(publish, entities),
+                        entity -> isPermitted(publish)
+                                && security.mayPublish(connection.acl(), publish.getTopic(), Optional.of(entity)));
+        if (!(decision instanceof PublishRules.Accept accepted)) {
+            return refuse(publish, (PublishRules.Refuse) decision);
         }
-        long begin = System.nanoTime();
-        if (!budget.isAvailable(begin)) {
-            throw new RefusedException(
-                    PublishRules.Reason.TOO_COSTLY,
-                    ReasonCode.QUOTA_EXCEEDED,
-                    names.geofence() + ": the client's geofences take too long to read; send simpler ones, or fewer");
+        String entity = accepted.entity().value();
+        Location ofEntity = publishing.points().of(entity);
+        Placement placement = readPlacement(publish, rule)
+                .orAt(ofEntity == null ? location.current() : new ReportedLocation(ofEntity));
+        return new Taken(write(publish, placement, entity));
+    }
+
+    private Placement readPlacement(PublishPacket publish, PublishRule.@Nullable Match rule) throws RefusedException {
+        Optional<String> geofence =
+                publish.getUserProperties().getFirst(runtime.config().names().geofence());
+        Placement placement =
+                geofence.isEmpty() ? records.placement(publish, rule) : readWithinQuota(publish, rule, geofence.get());
+        if (placement.location() != null) {
+            location.checkNotPinned();
+        }
+        return placement;
+    }
+
+    /** Every edge that gets the message parses its geofence again, so this quota protects those edges too. */
+    private Placement readWithinQuota(PublishPacket publish, PublishRule.@Nullable Match rule, String geofence)
+            throws RefusedException {
+        quota.earn(NANOS_PER_GEOFENCE + NANOS_PER_CHARACTER * geofence.length());
+        if (!quota.tryStart(0)) {
+            String reason = runtime.config().names().geofence()
+                    + ": the client's geofences take too long to read; send simpler ones, or fewer";
+            if (publish.getQos() == Qos.AT_MOST_ONCE) {
+                connection.disconnectAsTooCostly(reason);
+            }
+            throw new RefusedException(PublishRules.Reason.TOO_COSTLY, ReasonCode.QUOTA_EXCEEDED, reason);
         }
         try {
             return records.placement(publish, rule);
         } finally {
-            budget.spend(System.nanoTime() - begin - TimeBudget.NANOS_PER_MESSAGE);
+            quota.stop();
         }
     }
 

@@ -111,7 +111,7 @@ public final class Interceptors {
             try {
                 connection.permissions(new Permissions(context.getDefaultPermissions()));
 
-                connection.contentFilters(new ContentFilterInterceptor(runtime, broker, connection.client, context));
+                connection.contentFilters(new ContentFilterInterceptor(runtime, broker, connection, context));
                 packets.forEach(interceptor -> interceptor.install(connection, context));
                 connects.install(connection, context, in.getConnectionInformation());
             } catch (RuntimeException | LinkageError e) {

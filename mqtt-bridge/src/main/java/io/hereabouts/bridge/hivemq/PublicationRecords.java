@@ -8,6 +8,7 @@ import io.hereabouts.bridge.devices.DevicesFile;
 import io.hereabouts.bridge.devices.PublishRule;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +63,13 @@ final class PublicationRecords {
                 entities);
     }
 
-    /** The device rule for a PUBLISH or a will; null if there is none. */
-    static PublishRule.@Nullable Match rule(DevicesFile file, PublishPacket publish, String client, String user) {
-        return file.publish().isEmpty()
+    /**
+     * The device rule for a PUBLISH or a will; null if there is none. A rule parses the payload, so there is none on a
+     * topic name for which the ACL has no grant.
+     */
+    static PublishRule.@Nullable Match rule(
+            DevicesFile file, PublishPacket publish, String client, String user, Optional<Acl> acl) {
+        return file.publish().isEmpty() || (acl.isPresent() && !acl.get().hasPublishGrantOn(publish.getTopic()))
                 ? null
                 : file.match(new DeviceMessage(
                         publish.getTopic(),

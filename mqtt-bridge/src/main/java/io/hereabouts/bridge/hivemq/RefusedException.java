@@ -2,6 +2,7 @@ package io.hereabouts.bridge.hivemq;
 
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.Optional;
 
 /** A PUBLISH, will or CONNECT has a property that is refused. */
 final class RefusedException extends Exception {
@@ -11,8 +12,12 @@ final class RefusedException extends Exception {
     final transient PublishRules.Refuse refusal;
 
     RefusedException(PublishRules.Reason reason, ReasonCode code, String text) {
-        super(text, null, false, false);
-        this.refusal = new PublishRules.Refuse(reason, code, text);
+        this(new PublishRules.Refuse(reason, code, text));
+    }
+
+    RefusedException(PublishRules.Refuse refusal) {
+        super(refusal.text(), null, false, false);
+        this.refusal = refusal;
     }
 
     /** With reason code 0x83. */
@@ -26,5 +31,11 @@ final class RefusedException extends Exception {
                 PublishRules.Reason.NOT_AUTHORIZED,
                 ReasonCode.NOT_AUTHORIZED,
                 "not authorized to report a location: that of this user is pinned");
+    }
+
+    static void throwIfPresent(Optional<PublishRules.Refuse> refusal) throws RefusedException {
+        if (refusal.isPresent()) {
+            throw new RefusedException(refusal.get());
+        }
     }
 }

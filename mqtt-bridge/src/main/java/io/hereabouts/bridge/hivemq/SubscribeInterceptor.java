@@ -129,8 +129,7 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     constraints,
                     named,
                     runtime.config().names(),
-                    connection.client,
-                    connection::maySubscribe,
+                    connection,
                     (filter, neighborhood, geofence) ->
                             security.maySubscribe(connection.acl(), filter, neighborhood, geofence));
         }

@@ -5,7 +5,7 @@ import com.hivemq.extension.sdk.api.packets.subscribe.RetainHandling;
 import com.hivemq.extension.sdk.api.packets.subscribe.SubscribePacket;
 import io.hereabouts.bridge.devices.NamedFilter;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
-import io.hereabouts.bridge.runtime.TimeBudget;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides on each topic filter of a SUBSCRIBE. User properties belong to the packet, so they hold for all of its topic
@@ -40,11 +41,6 @@ final class SubscribeRules {
     /** @param reason tag of the counter */
     record Refuse(String reason, ReasonCode code, String text) implements Decision {}
 
-    /** Whether the client may subscribe. */
-    interface Permitted {
-        boolean test(String topicFilter, int qos);
-    }
-
     /** Whether the security file grants the client a subscription; the neighborhood is empty for a plain one. */
     interface Granted {
         boolean test(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence);
@@ -53,30 +49,32 @@ final class SubscribeRules {
     /** About what any SUBSCRIBE costs an edge; only what takes longer counts against the client. */
     private static final long NANOS_PER_SUBSCRIBE = 5_000_000;
 
+    private static final long NANOS_PER_CHARACTER = 1_000;
+
     private static final int MAX_TOPIC_FILTER_BYTES = 65_535;
     private static final int HIDING_BYTES = HiddenTopics.hide("", "", "").length();
 
     private final ConstraintParser constraints;
     private final NamedSubscriptions named;
     private final UserPropertyNames names;
-    private final TimeBudget budget = new TimeBudget(System.nanoTime());
+    private final CpuQuotas.Quota quota;
     private final String client;
-    private final Permitted permitted;
+    private final Connection connection;
     private final Granted granted;
 
     SubscribeRules(
             ConstraintParser constraints,
             NamedSubscriptions named,
             UserPropertyNames names,
-            String client,
-            Permitted permitted,
+            Connection connection,
             Granted granted) {
         this.granted = granted;
         this.named = named;
         this.names = names;
         this.constraints = constraints;
-        this.client = client;
-        this.permitted = permitted;
+        this.client = connection.client;
+        this.connection = connection;
+        this.quota = connection.openQuota();
     }
 
     /** A decision for each topic filter, in order. */
@@ -108,17 +106,21 @@ final class SubscribeRules {
     }
 
     private ConstraintParser.Result parse(UserProperties properties) {
-        long begin = System.nanoTime();
-        boolean isCharged = properties.getFirst(names.geofence()).isPresent()
-                || properties.getFirst(names.contentFilter()).isPresent();
-        if (isCharged && !budget.isAvailable(begin)) {
+        int characters = Stream.of(names.neighborhood(), names.geofence(), names.contentFilter())
+                .mapToInt(name -> properties.getFirst(name).orElse("").length())
+                .sum();
+        if (characters == 0) {
+            return constraints.parse(properties::getAllForName);
+        }
+        quota.earn(NANOS_PER_SUBSCRIBE + NANOS_PER_CHARACTER * characters);
+        if (!quota.tryStart(0)) {
             return new ConstraintParser.Invalid(
                     "too_costly",
                     ReasonCode.QUOTA_EXCEEDED,
-                    "the client's geofences and content filters take too long to read; try again later");
+                    "the client's neighborhoods, geofences and content filters take too long to read; try again later");
         }
         ConstraintParser.Result result = constraints.parse(properties::getAllForName);
-        budget.spend(isCharged ? System.nanoTime() - begin - NANOS_PER_SUBSCRIBE : 0);
+        quota.stop();
         return result;
     }
 
@@ -167,7 +169,7 @@ final class SubscribeRules {
                     ReasonCode.TOPIC_FILTER_INVALID,
                     "topic filter has " + levels + " levels, the limit is " + TopicFilter.MAX_LEVELS);
         }
-        if (!permitted.test(filter, options.qos())) {
+        if (!connection.maySubscribe(filter, options.qos())) {
             return new Refuse("not_authorized", ReasonCode.NOT_AUTHORIZED, "not authorized to subscribe to " + filter);
         }
         if (status) {

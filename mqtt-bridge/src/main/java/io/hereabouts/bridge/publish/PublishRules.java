@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.publish;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,7 @@ public final class PublishRules {
         NOT_ACTIVE,
         JOURNAL_FULL,
         DOLLAR_TOPIC,
+        TOPIC_NAME,
         MALFORMED,
         BUG
     }
@@ -173,6 +175,21 @@ public final class PublishRules {
 
     private boolean exceedsRetained(Facts facts) {
         return facts.retain() && facts.payloadBytes() > 0 && !canRetain.test(facts);
+    }
+
+    /** Checks the topic name and the Response Topic of any PUBLISH or will, by the rules of {@link TopicName}. */
+    public static Optional<Refuse> checkTopicNames(String topic, Optional<String> responseTopic) {
+        return checkTopicName(topic, "")
+                .or(() -> responseTopic.flatMap(name -> checkTopicName(name, "Response Topic: ")));
+    }
+
+    private static Optional<Refuse> checkTopicName(String name, String where) {
+        try {
+            TopicName.parse(name);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of(new Refuse(Reason.TOPIC_NAME, ReasonCode.TOPIC_NAME_INVALID, where + e.getMessage()));
+        }
     }
 
     /** The refusal for a client that may not publish this. It is the same whether or not the world has the entity. */

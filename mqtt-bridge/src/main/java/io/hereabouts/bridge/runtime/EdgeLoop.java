@@ -2,7 +2,9 @@ package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.schemas.ops.DaemonThreads;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -11,13 +13,17 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The thread that owns an edge's state: tasks submitted to {@link #execute} run there sequentially. Nothing that runs
- * there may block.
+ * there may block. A task that throws may have left the state half changed, so the owner of the loop is notified before
+ * the next task runs.
  */
 public final class EdgeLoop implements Executor, AutoCloseable {
 
@@ -25,10 +31,19 @@ public final class EdgeLoop implements Executor, AutoCloseable {
 
     private final ExecutorService thread;
     private final ScheduledExecutorService timer;
+    private final AtomicReference<@Nullable Runnable> probe = new AtomicReference<>();
 
-    /** Starts a thread of this name. */
-    public EdgeLoop(String name) {
-        thread = Executors.newSingleThreadExecutor(DaemonThreads.named(name));
+    /**
+     * Starts a thread of this name.
+     *
+     * @param onFailure called on that thread with each unexpected exception; it must keep the state from being stored
+     */
+    public EdgeLoop(String name, Consumer<Throwable> onFailure) {
+        thread = Executors.newSingleThreadExecutor(worker -> {
+            Thread created = DaemonThreads.named(name).newThread(worker);
+            created.setUncaughtExceptionHandler((failed, error) -> onFailure.accept(error));
+            return created;
+        });
         timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(name + "-timer"));
     }
 
@@ -59,9 +74,28 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         }
     }
 
-    /** Computes a value on the thread. Never completes once the loop is closed. */
+    /** As {@link #execute}, for a task with a result. Never completes once the loop is closed. */
     public <T> CompletableFuture<T> submit(Supplier<T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        watch(result);
+        return result.completeAsync(task, this);
+    }
+
+    /** As {@link #submit}, for a task that returns a future. That future may fail without stopping the edge. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is flattened
+    public <T> CompletableFuture<T> compose(Supplier<CompletableFuture<T>> task) {
+        return submit(task).thenCompose(result -> result);
+    }
+
+    /** As {@link #submit}, for a task that changes no state. An exception therefore only fails the result. */
+    public <T> CompletableFuture<T> query(Supplier<T> task) {
         return CompletableFuture.supplyAsync(task, this);
+    }
+
+    /** Runs a {@link LoopWatchdog}'s task ahead of the queue, because a loop with a long queue is not stuck. */
+    public void probe(Runnable task) {
+        probe.set(task);
+        execute(() -> {});
     }
 
     /** False once the edge is closed. */
@@ -69,21 +103,35 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         return !thread.isShutdown();
     }
 
-    /** Logs if a stage fails that nobody waits for, as {@link #execute} does for a task. */
+    /**
+     * Treats the failure of a stage like an exception of a task, since a future would otherwise hide it. The stage must
+     * complete on a loop, and must fail only because of a bug.
+     */
     public static void watch(CompletionStage<?> stage) {
         var unused = stage.whenComplete((value, failure) -> {
             if (failure != null) {
-                LOG.error("Unexpected error on the edge's thread; continuing", failure);
+                report(
+                        failure instanceof CompletionException
+                                ? Objects.requireNonNullElse(failure.getCause(), failure)
+                                : failure);
             }
         });
     }
 
-    private static void guarded(Runnable task) {
+    private void guarded(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException e) {
-            LOG.error("Unexpected error on the edge's thread; continuing", e);
+        } catch (RuntimeException | Error e) {
+            report(e);
         }
+        if (probe.get() != null) {
+            Objects.requireNonNull(probe.getAndSet(null)).run();
+        }
+    }
+
+    private static void report(Throwable error) {
+        Thread current = Thread.currentThread();
+        current.getUncaughtExceptionHandler().uncaughtException(current, error);
     }
 
     @Override

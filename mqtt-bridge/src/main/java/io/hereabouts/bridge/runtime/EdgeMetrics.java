@@ -75,12 +75,17 @@ public final class EdgeMetrics {
                 "will_second_entity will_bad_entity will_unknown_entity will_too_large will_retained_full"
                         + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
                         + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug"
-                        + " location location_pinned will_location will_geofence will_event_time field_edge");
-        refusals("connection", "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header");
+                        + " location location_pinned will_location will_geofence will_event_time field_edge"
+                        + " will_topic_name");
+        refusals(
+                "connection",
+                "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header too_costly bug"
+                        + " invalid_session");
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized too_large unknown_entity retained_full kafka_down"
-                        + " dollar_topic bug location geofence event_time too_costly not_active journal_full malformed");
+                        + " dollar_topic bug location geofence event_time too_costly not_active journal_full malformed"
+                        + " topic_name");
         refusals(
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"
@@ -88,7 +93,7 @@ public final class EdgeMetrics {
                         + " deep_topic_filter many_status_filters not_active resolver misspelled_property"
                         + " repeated_property geofence content_filter shared_around too_costly"
                         + " detect named_subscription suspended");
-        register("ignored", "reason", "undecodable bug failed_batch fenced_owner no_subscription");
+        register("ignored", "reason", "undecodable fenced_owner no_subscription");
         register("leases.lost", "reason", "superseded expired");
         register("security.reloads", "outcome", "applied refused");
         register("devices.reloads", "outcome", "applied refused");

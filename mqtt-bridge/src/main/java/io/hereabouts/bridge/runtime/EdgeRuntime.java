@@ -3,6 +3,7 @@ package io.hereabouts.bridge.runtime;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.ops.Started;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -14,6 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -22,6 +25,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The life cycle that the features of an edge plug into. While it is constructed, a feature registers its timers,
@@ -44,6 +49,7 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     /** The interval of timers that go through all clients or neighborhoods. */
     public static final Duration SWEEP = Duration.ofSeconds(2);
 
+    private static final Logger LOG = LoggerFactory.getLogger(EdgeRuntime.class);
     private static final long POLL_MILLIS = 10;
 
     private final EdgeConfig config;
@@ -52,6 +58,9 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     private final EdgeLoop loop;
 
     private final String runId = Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX);
+    private final LoopWatchdog watchdog = new LoopWatchdog();
+    private final CpuQuotas connectionQuotas = new CpuQuotas();
+    private final List<Runnable> onFailure = new CopyOnWriteArrayList<>();
     private final Started owned = new Started();
     private final List<Runnable> beforeClients = new CopyOnWriteArrayList<>();
     private final List<Runnable> afterStart = new CopyOnWriteArrayList<>();
@@ -70,8 +79,28 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         this.config = config;
         this.metrics = new EdgeMetrics(registry);
         this.clock = clock;
-        this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + config.edge()));
+        this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + config.edge(), this::failOnLoop));
         owned.add(this::closeAdmin);
+        watchdog.watch("the edge loop", loop::probe);
+        watch(watchdog);
+        afterStart(this::startWatchdog);
+    }
+
+    private void startWatchdog() {
+        ScheduledExecutorService timer =
+                Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(clientId("watchdog")));
+        owned.add(timer::shutdownNow);
+        var unused = timer.scheduleWithFixedDelay(watchdog::tick, 1, 1, TimeUnit.SECONDS);
+    }
+
+    /** The part of the edge's liveness check that detects stuck threads. */
+    public LoopWatchdog watchdog() {
+        return watchdog;
+    }
+
+    /** The quotas for the work that HiveMQ's threads do for connections, such as parsing geofences. */
+    public CpuQuotas connectionQuotas() {
+        return connectionQuotas;
     }
 
     public EdgeConfig config() {
@@ -240,12 +269,38 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         }
     }
 
-    /** Runs the task on the edge's thread when the edge is {@linkplain #fence fenced}, before anything is closed. */
+    /** Runs an idempotent task on the edge's thread when the edge is {@linkplain #fence fenced}, before it closes. */
     public void onFenced(Runnable task) {
         var unused = fenced.thenRun(() -> loop.execute(task));
+        onFailure(task);
     }
 
-    /** The edge has lost its lease, and must write nothing more in its name. */
+    /** Runs the task on the edge's thread right after each unexpected exception there, before any task that is queued. */
+    public void onFailure(Runnable task) {
+        onFailure.add(task);
+    }
+
+    private void failOnLoop(Throwable error) {
+        onFailure.forEach(Runnable::run);
+        fail(error);
+    }
+
+    /**
+     * Stops the edge after an unexpected exception. The edge is fenced and stores nothing more, so its sessions resume
+     * from their last commit, as they do after a crash.
+     */
+    public void fail(Throwable error) {
+        String reason = "Unexpected error on thread " + Thread.currentThread().getName() + ": " + error;
+        LOG.error("{}; stopping this edge", reason, error);
+        fence(reason);
+    }
+
+    /** Closes the edge when it is fenced. That takes a new thread, because closing stops all of the edge's own. */
+    public void closeWhenFenced() {
+        var unused = end.thenRunAsync(this::close, task -> new Thread(task, "hereabouts-edge-end").start());
+    }
+
+    /** The edge has lost its lease or has failed, and must write nothing more in its name. */
     public void fence(String reason) {
         fenced.complete(reason);
         end.complete(reason);

@@ -1,15 +1,31 @@
 package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Which clients are connected, where they are, and whose sessions are catching up. Owned by the edge's thread. */
 public final class SessionTable {
 
+    /**
+     * Why the edge ends a session on its own initiative.
+     *
+     * @param tag the tag {@code reason} of the counter
+     * @param code the reason code of the DISCONNECT
+     * @param reason the reason string of the DISCONNECT
+     */
+    public record Abort(String tag, ReasonCode code, String reason) {
+        public static final Abort BUG =
+                new Abort("bug", ReasonCode.UNSPECIFIED_ERROR, "the session has ended because of an internal error");
+    }
+
+    private final Map<String, Abort> aborted = new HashMap<>();
     private final Map<String, Long> connections = new HashMap<>();
     private final Set<String> catchingUp = new HashSet<>();
     private final Map<String, String> users = new HashMap<>();
@@ -66,5 +82,27 @@ public final class SessionTable {
         } else {
             catchingUp.remove(client);
         }
+    }
+
+    /**
+     * Asks for the client's session to be ended. That happens after the current task and within one
+     * {@link EdgeRuntime#TICK}, so the caller may be iterating over subscriptions.
+     */
+    public void abort(String client, Abort why) {
+        aborted.putIfAbsent(client, why);
+    }
+
+    public boolean isAborted(String client) {
+        return aborted.containsKey(client);
+    }
+
+    /** A copy of the client ids whose sessions are {@linkplain #abort aborted} but have not ended yet. */
+    public List<String> abortedClients() {
+        return List.copyOf(aborted.keySet());
+    }
+
+    /** Removes and returns the request to {@linkplain #abort abort} the client's session. */
+    public Optional<Abort> takeAbort(String client) {
+        return Optional.ofNullable(aborted.remove(client));
     }
 }

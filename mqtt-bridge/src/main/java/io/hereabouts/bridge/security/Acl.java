@@ -57,6 +57,11 @@ public final class Acl {
         this.subscribing = List.copyOf(subscribing);
     }
 
+    /** Whether some grant could allow a PUBLISH to this topic name. It is asked before the message is parsed. */
+    public boolean hasPublishGrantOn(String topic) {
+        return publishing.stream().anyMatch(grant -> grant.topics().stream().anyMatch(filter -> filter.matches(topic)));
+    }
+
     /**
      * Whether the client may publish.
      *

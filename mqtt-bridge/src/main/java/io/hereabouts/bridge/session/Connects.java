@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.schemas.avro.SessionClaim;
@@ -185,7 +186,7 @@ final class Connects {
             }
             sessions.advance(own.client);
         };
-        broker.prepare(
+        EdgeLoop.watch(broker.prepare(
                         own.client,
                         !next.resumed && request.brokerHasSession(),
                         subscriptions.table().ofClient(own.client))
@@ -194,7 +195,7 @@ final class Connects {
                             next.prepared = true;
                             sessions.advance(own.client);
                         },
-                        edge.loop());
+                        edge.loop()));
     }
 
     private boolean isResumable(Session session, ClientConnection.Request request) {

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.runtime.SessionTable.Abort;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.Wills;
@@ -115,7 +116,10 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     }
 
     void advance(String client) {
+        // An aborted session must be neither handed over nor resumed, and restoring a session can abort it.
+        endIfAborted(client);
         handOver.advance(client);
+        endIfAborted(client);
         connects.advance(client);
         if (connects.of(client).isEmpty()) {
             handOver.dropIfUnused(client);
@@ -260,6 +264,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         while (!waiters.isEmpty() && waiters.element().deadline() <= now) {
             waiters.remove().stored().complete(null);
         }
+        features.table().abortedClients().forEach(this::advance);
         states.wills.tick(now);
         handOver.waiting().forEach(this::advance);
         interestsChanged();
@@ -314,19 +319,27 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
 
     @Override
     public void tooLarge(OwnClaim own) {
-        Session session = own.session;
-        if (session == null) {
+        abort(own, new Abort("too_large", ReasonCode.QUOTA_EXCEEDED, "the session is too large to be stored"));
+        advance(own.client);
+    }
+
+    private void endIfAborted(String client) {
+        features.table().takeAbort(client).ifPresent(why -> abort(claims.get(client), why));
+    }
+
+    private void abort(@Nullable OwnClaim own, Abort why) {
+        if (own == null || own.session == null) {
             return;
         }
-        LOG.warn("Ending the session of client {}: its neighborhood-ids take too much space in Kafka", own.client);
-        edge.metrics().refused("connection", "too_large");
+        Session session = own.session;
+        LOG.warn("Aborted the session of client {}: {}", own.client, why.reason());
+        edge.metrics().refused("connection", why.tag());
         if (session.connection != null) {
             connects.remove(own.client);
-            session.connection.disconnect(ReasonCode.QUOTA_EXCEEDED, "the session is too large to be stored");
+            session.connection.disconnect(why.code(), why.reason());
             states.detach(own, session, false, 0);
         }
         states.end(own);
-        advance(own.client);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
@@ -20,9 +21,11 @@ import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.StoredClaim;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
 import java.util.Map;
@@ -102,13 +105,30 @@ final class SessionStates {
             session.disconnectedAt = disconnectedAt;
             session.restored = true;
             session.movedHere = !stored.id().equals(own.id);
-            SubscriptionCodec.decode(stored).forEach(subscription -> subscriptions.restore(subscription, now));
+            restoreSubscriptions(stored, now);
             Optional.ofNullable(cursor.getEvents()).ifPresent(events -> restoreEvents(stored, events));
             deliveries.resume(outbox);
             listeners.forEach(listener -> listener.restored(own.client));
         } else {
             table.locations().put(own.client, null, now);
             Optional.ofNullable(outbox).ifPresent(deliveries::end);
+        }
+    }
+
+    /** A session that would lack a subscription is aborted, so that Session Present 0 tells its client to subscribe. */
+    private void restoreSubscriptions(StoredClaim stored, long now) {
+        for (StoredSubscription each : stored.parts(SessionKey.SUBSCRIPTION_PREFIX, StoredSubscription.class)) {
+            Subscription subscription;
+            try {
+                subscription = SubscriptionCodec.parse(stored.client(), each);
+            } catch (RuntimeException e) {
+                String reason = "a stored subscription is invalid: " + e.getMessage();
+                table.abort(
+                        stored.client(),
+                        new SessionTable.Abort("invalid_session", ReasonCode.UNSPECIFIED_ERROR, reason));
+                return;
+            }
+            subscriptions.restore(subscription, now);
         }
     }
 

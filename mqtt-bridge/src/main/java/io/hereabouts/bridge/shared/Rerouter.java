@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.shared;
 
 import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.kafka.RerouteHeader;
@@ -66,14 +67,15 @@ final class Rerouter {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Runnable send = () -> {
             RerouteHeader header = new RerouteHeader(tried, message.hops() + 1);
-            var unused = writer.reroute(qos, message.key(), Framing.encode(message.publication()), header)
-                    .whenComplete((ok, failure) -> {
+            EdgeLoop.watch(writer.reroute(qos, message.key(), Framing.encode(message.publication()), header)
+                    .handle((ok, failure) -> {
                         if (failure != null) {
                             metrics.dropped(DropReason.NOT_REROUTED, qos);
                         }
                         finished(offset);
                         done.complete(null);
-                    });
+                        return null;
+                    }));
         };
         if (message.hops() == 0 || fenced) {
             send.run();

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -83,7 +84,7 @@ final class RegionChanges {
                         active.completeExceptionally(new TimeoutException(reason));
                     }
                 });
-        var unused = active.whenCompleteAsync(
+        EdgeLoop.watch(active.handleAsync(
                 (done, failure) -> {
                     underWay.remove(served.key());
                     if (failure == null) {
@@ -93,8 +94,9 @@ final class RegionChanges {
                         subscriptions.misrouted.add(served.key());
                         change.completeExceptionally(failure);
                     }
+                    return null;
                 },
-                loop);
+                loop));
         return change;
     }
 
@@ -105,7 +107,7 @@ final class RegionChanges {
         }
         subscriptions.acquire(before, clock.millis());
         subscriptions.commit(pending);
-        var unused = sessions.store(before.client()).thenRun(() -> subscriptions.release(before));
+        EdgeLoop.watch(sessions.store(before.client()).thenRun(() -> subscriptions.release(before)));
     }
 
     /** Tries again the changes that have failed, or that a crash may have left undone. */

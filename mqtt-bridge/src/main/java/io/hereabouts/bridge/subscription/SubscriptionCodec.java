@@ -4,6 +4,7 @@ import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
@@ -54,30 +55,40 @@ public final class SubscriptionCodec {
                 .toList();
     }
 
-    /** Empty if it cannot be read. */
+    /** As {@link #parse}, but empty if the subscription is invalid. */
     public static Optional<Subscription> decode(String client, StoredSubscription stored) {
         try {
-            SubscribedFilter filter = SubscribedFilter.parse(stored.getTopicFilter());
-            Constraint constraint = stored.getNeighborhoodId().isEmpty()
-                    ? Constraint.NONE
-                    : Constraint.of(
-                            new Constraint.Name(stored.getNeighborhoodId(), stored.getNameKind()),
-                            NeighborhoodId.of(stored.getNeighborhood()),
-                            stored.getDescriptor(),
-                            stored.getGeofence().isEmpty() ? null : GeofenceCodec.read(stored.getGeofence()),
-                            stored.getContentFilter().isEmpty()
-                                    ? null
-                                    : ContentFilter.compile(stored.getContentFilter()),
-                            stored.getDetection().isEmpty() ? null : Detection.ofCanonical(stored.getDetection()));
-            Subscription.Options options = new Subscription.Options(
-                    stored.getQos(),
-                    stored.getNoLocal(),
-                    stored.getRetainAsPublished(),
-                    stored.getRetainHandling(),
-                    stored.getSubscriptionIdentifier());
-            return Optional.of(new Subscription(client, filter.topicFilter(), filter.share(), constraint, options));
+            return Optional.of(parse(client, stored));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * Parses a stored subscription. The limits of a SUBSCRIBE apply again, because an earlier release may have stored it.
+     *
+     * @throws IllegalArgumentException if the subscription is invalid or exceeds a limit
+     */
+    public static Subscription parse(String client, StoredSubscription stored) {
+        SubscribedFilter filter = SubscribedFilter.parse(stored.getTopicFilter());
+        if (filter.topicFilter().levels() > TopicFilter.MAX_LEVELS) {
+            throw new IllegalArgumentException("topic filter has more than " + TopicFilter.MAX_LEVELS + " levels");
+        }
+        Constraint constraint = stored.getNeighborhoodId().isEmpty()
+                ? Constraint.NONE
+                : Constraint.of(
+                        new Constraint.Name(stored.getNeighborhoodId(), stored.getNameKind()),
+                        NeighborhoodId.of(stored.getNeighborhood()),
+                        stored.getDescriptor(),
+                        stored.getGeofence().isEmpty() ? null : GeofenceCodec.read(stored.getGeofence()),
+                        stored.getContentFilter().isEmpty() ? null : ContentFilter.compile(stored.getContentFilter()),
+                        stored.getDetection().isEmpty() ? null : Detection.ofCanonical(stored.getDetection()));
+        Subscription.Options options = new Subscription.Options(
+                stored.getQos(),
+                stored.getNoLocal(),
+                stored.getRetainAsPublished(),
+                stored.getRetainHandling(),
+                stored.getSubscriptionIdentifier());
+        return new Subscription(client, filter.topicFilter(), filter.share(), constraint, options);
     }
 }

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.location.LastLocation;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.PendingFilter.Verdict;
@@ -243,11 +244,12 @@ public final class SubscriptionService {
             var ready = CompletableFuture.allOf(beforeSuback.toArray(CompletableFuture<?>[]::new));
             beforeSuback.clear();
             // a change of region that has failed is retried
-            var unused = ready.whenComplete((done, failure) -> {
+            EdgeLoop.watch(ready.handle((done, failure) -> {
                 sendSuback.run();
                 notifications.forEach(Runnable::run);
                 listeners.forEach(SubscriptionListener::acknowledged);
-            });
+                return null;
+            }));
         });
     }
 

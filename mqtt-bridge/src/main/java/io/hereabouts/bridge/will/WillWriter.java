@@ -1,10 +1,11 @@
 package io.hereabouts.bridge.will;
 
-import io.hereabouts.bridge.delivery.MessageFences;
+import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,16 +33,24 @@ public final class WillWriter implements Wills.Publisher {
     @Override
     public CompletableFuture<Void> publish(ClientWill will) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        String geofence = will.publication().getGeofence();
-        if (will.publication().getLocation() == null
-                && geofence != null
-                && MessageFences.read(geofence) instanceof Geofence.Around) {
+        if (!isDeliverable(will)) {
             runtime.metrics().will("dropped");
             runtime.loop().execute(() -> done.complete(null));
         } else {
             write(will, done);
         }
         return done;
+    }
+
+    /** A will may have {@code AROUND} and no location, or come from an earlier release that had wider limits. */
+    private static boolean isDeliverable(ClientWill will) {
+        try {
+            Message.of(will.key(), will.publication(), 0);
+            return true;
+        } catch (UndecodableException e) {
+            LOG.warn("Dropping the will of client {}: {}", will.publication().getPublisher(), e.getMessage());
+            return false;
+        }
     }
 
     /**
@@ -61,11 +70,11 @@ public final class WillWriter implements Wills.Publisher {
         if (qos == 1) {
             stored = stored.exceptionallyCompose(failure -> publishing.write(2, will.key(), publication));
         }
-        var unused = stored.whenCompleteAsync(
+        EdgeLoop.watch(stored.handleAsync(
                 (ok, failure) -> {
                     if (failure != null && qos > 0 && !isFinal(failure)) {
                         retries.add(() -> write(will, done));
-                        return;
+                        return null;
                     }
                     if (failure != null) {
                         LOG.warn(
@@ -76,8 +85,9 @@ public final class WillWriter implements Wills.Publisher {
                     publishing.count(qos, failure == null);
                     runtime.metrics().will(failure == null ? "published" : "dropped");
                     done.complete(null);
+                    return null;
                 },
-                runtime.loop());
+                runtime.loop()));
     }
 
     /** Whether Kafka will never take it. A full buffer or a closed producer does not mean that. */

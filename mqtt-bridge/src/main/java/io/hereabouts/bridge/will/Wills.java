@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.will;
 
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -184,11 +185,11 @@ public final class Wills {
         waiting.remove(entry);
         entry.publishing = true;
         publishing++;
-        var unused = publisher.publish(entry.will).thenRun(() -> {
+        EdgeLoop.watch(publisher.publish(entry.will).thenRun(() -> {
             publishing--;
             remove(entry);
             published.accept(entry.client);
-        });
+        }));
     }
 
     private void discard(Entry entry, String outcome) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Constraint;
@@ -252,6 +253,6 @@ class FanOutTest {
             SubscriptionTable table, List<Long> handles, Message message, Predicate<String> connected) {
         SessionTable sessions = new SessionTable(table.locations());
         Stream.of("m1", "m2", "m3", "m4", "c", "d").filter(connected).forEach(client -> sessions.connect(client, 1));
-        return new FanOut(table, sessions, METRICS, () -> 0).expand(handles, message);
+        return new FanOut(table, sessions, METRICS, new CpuQuotas()).expand(handles, message);
     }
 }

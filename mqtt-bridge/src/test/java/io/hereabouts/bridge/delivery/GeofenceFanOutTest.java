@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.location.LastLocation;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Constraint;
@@ -45,8 +46,9 @@ class GeofenceFanOutTest {
     private final SubscriptionTable table = new SubscriptionTable(locations);
     private long nanos;
     private long nanosPerTest;
+    private final SessionTable sessions = new SessionTable(locations);
     private final FanOut fanOut =
-            new FanOut(table, new SessionTable(locations), new EdgeMetrics(meters), () -> nanos += nanosPerTest);
+            new FanOut(table, sessions, new EdgeMetrics(meters), new CpuQuotas(() -> nanos += nanosPerTest, () -> 0));
 
     /** On both sides of the antimeridian. */
     private Location somewhere() {
@@ -139,21 +141,33 @@ class GeofenceFanOutTest {
     }
 
     @Test
-    void shouldLimitTheTimeOfAClientWithCostlyFiltersAndServeTheOthers() {
+    void shouldAbortTheSessionOfAClientWithCostlyFiltersAndServeTheOthers() {
         IntStream.range(0, 1_000).forEach(i -> table.put(subscription("costly", "#", "n" + i, null, "topic != 'x'")));
         table.put(subscription("modest", "#", "n", null, "topic != 'x'"));
         nanosPerTest = 20_000;
         int served = 0;
 
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < 300; i++) {
             List<String> recipients = recipients("a", null, null);
             assertThat(recipients).contains("modest");
             served += recipients.size() - 1;
         }
 
         assertThat(served).isPositive();
+        assertThat(sessions.abortedClients()).containsExactly("costly");
         assertThat(meters.counter("hereabouts.edge.dropped", "reason", "too_costly", "qos", "1")
                         .count())
                 .isGreaterThan(100);
+    }
+
+    /** No time passes on the wall clock here, as in an infinitely fast replay. */
+    @Test
+    void shouldServeTenOrdinarySubscriptionsAtAnyMessageRate() {
+        IntStream.range(0, 10).forEach(i -> table.put(subscription("ordinary", "#", "n" + i, null, "topic != 'x'")));
+        nanosPerTest = 20_000;
+
+        for (int i = 0; i < 30_000; i++) {
+            assertThat(recipients("a", null, null)).containsExactly("ordinary");
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.RequestLog;
@@ -34,7 +35,6 @@ public final class OutboxFixture {
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     final SessionTable sessions = new SessionTable(new ClientLocations(Optional.empty()));
     final Subscriptions subscriptions = new Subscriptions(EDGE, new RequestLog(), sessions, List.of(1), 1_000, 0);
-    long nanos;
     private final Outboxes outboxes;
 
     /** @param limits changes the default configuration */
@@ -43,7 +43,7 @@ public final class OutboxFixture {
                         EdgeConfig.builder(EDGE, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1)))
                 .build();
         EdgeMetrics metrics = new EdgeMetrics(meters);
-        FanOut fanOut = new FanOut(subscriptions.table(), sessions, metrics, () -> nanos);
+        FanOut fanOut = new FanOut(subscriptions.table(), sessions, metrics, new CpuQuotas());
         outboxes = new Outboxes(
                 config, metrics, () -> Instant.ofEpochMilli(now), log, fanOut, (left, message, here, at) -> {
                     reassigned.add(message.publication().getPublicationId());

@@ -11,6 +11,7 @@ import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
@@ -97,7 +98,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests, Broker
                         metrics,
                         kafka,
                         this,
-                        new FanOut(subscriptions.table(), table, metrics, () -> 0),
+                        new FanOut(subscriptions.table(), table, metrics, new CpuQuotas()),
                         shared),
                 this,
                 List.of(),

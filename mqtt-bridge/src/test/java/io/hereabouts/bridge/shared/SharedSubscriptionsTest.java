@@ -8,6 +8,7 @@ import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.ScriptedPeers;
 import io.hereabouts.bridge.runtime.SessionTable;
@@ -64,7 +65,7 @@ class SharedSubscriptionsTest {
             new GroupFailovers(cluster.peers(), subscriptions, log, rerouter, () -> Instant.EPOCH);
     private final SharedSubscriptions shared = new SharedSubscriptions(
             subscriptions,
-            new FanOut(subscriptions.table(), sessions, metrics, () -> 0),
+            new FanOut(subscriptions.table(), sessions, metrics, new CpuQuotas()),
             metrics,
             rerouter,
             failovers,

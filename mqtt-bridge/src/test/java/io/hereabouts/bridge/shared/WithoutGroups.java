@@ -2,6 +2,7 @@ package io.hereabouts.bridge.shared;
 
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.FanOut;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionTable;
@@ -22,7 +23,7 @@ public final class WithoutGroups {
         GroupFailovers failovers = new GroupFailovers(peers, subscriptions, logs, rerouter, InstantSource.system());
         return new SharedSubscriptions(
                 subscriptions,
-                new FanOut(subscriptions.table(), table, metrics, () -> 0),
+                new FanOut(subscriptions.table(), table, metrics, new CpuQuotas()),
                 metrics,
                 rerouter,
                 failovers,

@@ -70,11 +70,11 @@ public final class ClientPipeline {
      */
     public static ClientPipeline of(
             ConnectionInformation connection, Listener listener, InstantSource clock, Duration publishTimeout) {
-        return new ClientPipeline(
-                (Channel) Fields.get(connection.getConnectionAttributeStore(), "channel"),
-                listener,
-                clock,
-                publishTimeout);
+        return new ClientPipeline(channelOf(connection), listener, clock, publishTimeout);
+    }
+
+    static Channel channelOf(ConnectionInformation connection) {
+        return (Channel) Fields.get(connection.getConnectionAttributeStore(), "channel");
     }
 
     /**

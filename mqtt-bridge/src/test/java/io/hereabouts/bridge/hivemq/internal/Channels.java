@@ -6,6 +6,7 @@ import com.hivemq.bootstrap.ClientConnectionContext;
 import com.hivemq.bootstrap.ClientState;
 import com.hivemq.bootstrap.UndefinedClientConnection;
 import com.hivemq.configuration.service.entity.TcpListener;
+import com.hivemq.extension.sdk.api.client.parameter.ConnectionInformation;
 import com.hivemq.metrics.MetricsHolder;
 import com.hivemq.mqtt.handler.publish.PublishFlushHandler;
 import com.hivemq.mqtt.message.MessageWithID;
@@ -19,9 +20,10 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 
 /** Channels as HiveMQ has them. */
-final class Channels {
+public final class Channels {
 
     private Channels() {}
 
@@ -69,5 +71,10 @@ final class Channels {
                 .toList();
         packets.clear();
         return taken;
+    }
+
+    /** The event loop that serves a connection of a running HiveMQ. */
+    public static Executor eventLoopOf(ConnectionInformation connection) {
+        return ClientPipeline.channelOf(connection).eventLoop();
     }
 }

@@ -1,0 +1,58 @@
+package io.hereabouts.bridge.runtime;
+
+import io.hereabouts.schemas.ops.HealthCheck;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Fails the liveness check while a thread that must never block is stuck. It gives each watched thread an empty task,
+ * and counts the ticks until the task has run. It counts ticks and not time, so that a pause of the whole process does
+ * not look like a stuck thread. Thread-safe.
+ */
+public final class LoopWatchdog implements HealthCheck {
+
+    private static final int MAX_TICKS = 30;
+
+    private record Watched(String name, Executor thread, AtomicInteger unansweredTicks) {}
+
+    private final List<Watched> watched = new CopyOnWriteArrayList<>();
+
+    /**
+     * Watches a thread from now on.
+     *
+     * @param name how the health check calls the thread, such as {@code the edge loop}
+     */
+    public void watch(String name, Executor thread) {
+        watched.add(new Watched(name, thread, new AtomicInteger()));
+    }
+
+    /** Must be called once a second, by a thread that is not watched. */
+    public void tick() {
+        for (Watched each : watched) {
+            if (each.unansweredTicks.getAndIncrement() == 0) {
+                try {
+                    each.thread.execute(() -> each.unansweredTicks.set(0));
+                } catch (RejectedExecutionException e) {
+                    // The thread has ended, so the task stays unanswered.
+                }
+            }
+        }
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return watched.stream()
+                .filter(each -> each.unansweredTicks.get() > MAX_TICKS)
+                .map(each -> each.name + " is stuck: it has not responded for " + MAX_TICKS + " s")
+                .findFirst();
+    }
+
+    @Override
+    public List<String> notReady() {
+        return List.of();
+    }
+}

@@ -1,0 +1,161 @@
+package io.hereabouts.bridge;
+
+import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static io.hereabouts.testkit.mqtt.MqttPackets.message;
+import static io.hereabouts.testkit.mqtt.MqttPackets.subscription;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Small packets that ask for much work. After each of them, other clients connect, subscribe and receive. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class UnboundedWorkIT {
+
+    private static final String TEN_PAYLOADS = sum("payload", 10);
+
+    /** On a long string of {@code a}, a naive search for this substring takes minutes. */
+    static final String QUADRATIC_FILTER = sum(TEN_PAYLOADS, 14) + ".contains(" + sum(TEN_PAYLOADS, 7) + "+'b')";
+
+    private static final String DEEP_TOPIC = "a/".repeat(29_999) + "a";
+
+    private SecuredStack secured;
+
+    private static String sum(String term, int count) {
+        return "(" + String.join("+", Collections.nCopies(count, term)) + ")";
+    }
+
+    @BeforeAll
+    void start(@TempDir Path directory) {
+        secured = new SecuredStack(directory);
+    }
+
+    @AfterAll
+    void stop() {
+        secured.close();
+    }
+
+    /** HiveMQ chooses a thread by the client id, so several ids are needed to reach all threads. */
+    @AfterEach
+    void assertThatOthersAreServed() {
+        for (int i = 0; i < 4; i++) {
+            try (MqttTestClient other = secured.connected("other-" + i, "root")) {
+                other.subscribe("others", AT_LEAST_ONCE, "content-filter", "payload > 1");
+                other.publish("others", AT_LEAST_ONCE, "2", "entity", "road/1");
+                await().until(() -> other.payloads().contains("2"));
+            }
+        }
+        assertThat(secured.edge.dead()).isEmpty();
+    }
+
+    private Ack subscribe(String user, String topicFilter, String... properties) {
+        try (MqttTestClient client = secured.connected("subscriber-" + user, user)) {
+            return client.async()
+                    .subscribe(subscription(topicFilter, AT_LEAST_ONCE, properties))
+                    .handle((suback, failure) -> failure == null ? Ack.SUCCESS : Ack.of(failure))
+                    .join();
+        }
+    }
+
+    private Ack publish(String user, Mqtt5Publish message) {
+        try (MqttTestClient client = secured.connected("publisher-" + user, user)) {
+            return client.publishAsync(message).join();
+        }
+    }
+
+    private int connackCode(String user, Mqtt5Publish will) {
+        try (MqttTestClient client = secured.client("with-will", user, "secret")) {
+            Mqtt5ConnAckException refusal = catchThrowableOfType(
+                    Mqtt5ConnAckException.class,
+                    () -> client.blocking().connectWith().willPublish(will).send());
+            return refusal == null
+                    ? 0
+                    : refusal.getMqttMessage().getReasonCode().getCode();
+        }
+    }
+
+    @Test
+    void shouldCompileACaseInsensitivePatternWithARareLetter() {
+        assertThat(subscribe("root", "t", "content-filter", "topic.matches(\"(?i)\\u1c80\")"))
+                .isEqualTo(Ack.SUCCESS);
+    }
+
+    @Test
+    void shouldRefuseAContentFilterThatMultipliesThePayload() {
+        Ack suback = subscribe("root", "t", "content-filter", QUADRATIC_FILTER);
+
+        assertThat(suback.code()).isEqualTo(0x83);
+        assertThat(suback.reason()).contains("may read a message", "the limit is 512");
+    }
+
+    @Test
+    void shouldAuthorizeASubscribeBeforeParsingIt() {
+        assertThat(subscribe("works", "t", "content-filter", "((").code()).isEqualTo(0x87);
+        assertThat(subscribe("works", "t", "neighborhood", "{").code()).isEqualTo(0x87);
+        assertThat(subscribe("alice", "chat/a", "geofence", "POLYGON ((").code())
+                .isEqualTo(0x87);
+    }
+
+    @Test
+    void shouldAuthorizeAPublishAndAWillBeforeParsingTheirGeofence() {
+        Mqtt5Publish invalid =
+                message("traffic/alice/a", AT_LEAST_ONCE, "", "entity", "vehicle/bob", "geofence", "POLYGON ((");
+
+        assertThat(publish("alice", invalid).code()).isEqualTo(0x87);
+        assertThat(connackCode("alice", invalid)).isEqualTo(0x87);
+        assertThat(publish("root", invalid).code()).isEqualTo(0x83);
+        assertThat(connackCode("root", invalid)).isEqualTo(0x83);
+    }
+
+    @Test
+    void shouldRefuseATopicNameWithTooManyLevels() {
+        Mqtt5Publish retained =
+                message(DEEP_TOPIC, AT_LEAST_ONCE, "x").extend().retain(true).build();
+        Mqtt5Publish request = message("t", AT_LEAST_ONCE, "x", "entity", "road/1")
+                .extend()
+                .responseTopic(DEEP_TOPIC)
+                .build();
+
+        assertThat(connackCode("root", retained)).isEqualTo(0x90);
+        assertThat(publish("root", retained)).isEqualTo(new Ack(0x90, "topic name has 30000 levels, the limit is 900"));
+        assertThat(publish("root", request).code()).isEqualTo(0x90);
+        assertThat(publish(
+                        "root", retained.extend().topic("a/".repeat(899) + "a").build()))
+                .isEqualTo(Ack.SUCCESS);
+    }
+
+    @Test
+    void shouldTellAClientThatItHasExceededItsCpuQuota() {
+        try (MqttTestClient costly = secured.client("costly", "root", "secret").startSession(3_600)) {
+            costly.subscribe("large", AT_LEAST_ONCE, "content-filter", "payload.matches('[ab]{250}c')");
+            Mqtt5Publish large = message("large", AT_LEAST_ONCE, '"' + "a".repeat(60_000) + '"', "entity", "road/1");
+
+            await().atMost(Duration.ofSeconds(60))
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> publish("root", large).equals(Ack.SUCCESS) && !costly.isConnected());
+
+            Mqtt5Disconnect disconnect = costly.awaitDisconnect();
+            assertThat(disconnect.getReasonCode().getCode()).isEqualTo(0x97);
+            assertThat(disconnect.getReasonString().orElseThrow().toString()).contains("too much CPU time");
+        }
+        try (MqttTestClient again = secured.client("costly", "root", "secret")) {
+            assertThat(again.resumeSession(0)).as("Session Present").isFalse();
+        }
+    }
+}
