@@ -613,6 +613,8 @@
       </activation>
       <properties>
         <fuzzing>true</fuzzing>
+        <!-- Jazzer applies @Timeout to each input. JUnit would apply it to the whole run. -->
+        <test.jvm.args>-Xmx2g -Djunit.jupiter.execution.timeout.mode=disabled</test.jvm.args>
         <test.compiler.level>4</test.compiler.level>
         <test.timeout.seconds>1800</test.timeout.seconds>
       </properties>
