@@ -20,6 +20,7 @@ import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.session.SessionAuthorizer;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
@@ -102,17 +103,23 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         this.lastStatus = status(Optional.empty());
         this.group = config.group().map(settings -> new GroupMember(settings, parts, metrics));
         var named = new NamedSubscriptions(runtime, devices, security, subscriptions.table());
+        var authorizer = new SessionAuthorizer(runtime, security, table, subscriptions.table());
         var features = new Sessions.Features(
                 table,
                 subscriptions,
                 dispatcher,
                 shared,
-                new WillWriter(runtime, publishing),
-                List.of(router.statuses, named));
+                new WillWriter(runtime, publishing, security::mayPublishWill),
+                List.of(router.statuses, named, authorizer));
         var sessions = new Sessions(runtime, stored, features, broker, space::hasFailed, /* isNew= */ false);
         var subscribing = new SubscriptionService(
-                runtime, () -> false, subscriptions, sessions.storage(), List.of(router.statuses, retained, named));
+                runtime,
+                () -> false,
+                subscriptions,
+                sessions.storage(),
+                List.of(router.statuses, retained, named, authorizer));
         named.follow(subscribing);
+        authorizer.follow(sessions);
         group.ifPresent(member -> {
             var roaming = new Roaming(parts, member, sessions.transfer(), () -> dispatcher
                     .position()

@@ -26,6 +26,7 @@ import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.session.SessionAuthorizer;
 import io.hereabouts.bridge.session.SessionTopic;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
@@ -94,17 +95,23 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var dispatcher = new DeliveryDispatcher(
                 table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
         var named = new NamedSubscriptions(runtime, devices, security, subscriptions.table());
+        var authorizer = new SessionAuthorizer(runtime, security, table, subscriptions.table());
         var features = new Sessions.Features(
                 table,
                 subscriptions,
                 dispatcher,
                 shared,
-                new WillWriter(runtime, publishing),
-                List.of(statuses, named));
+                new WillWriter(runtime, publishing, security::mayPublishWill),
+                List.of(statuses, named, authorizer));
         var sessions = new Sessions(runtime, sessionTopic, features, broker, producers.kafkaDown(), member.isNew());
         var subscribing = new SubscriptionService(
-                runtime, producers.kafkaDown(), subscriptions, sessions.storage(), List.of(statuses, retained, named));
+                runtime,
+                producers.kafkaDown(),
+                subscriptions,
+                sessions.storage(),
+                List.of(statuses, retained, named, authorizer));
         named.follow(subscribing);
+        authorizer.follow(sessions);
 
         var fieldEdges = new FieldEdges(
                 runtime, sessionTopic.peers().registry(), sessions, subscriptions.table(), statuses, generations);

@@ -172,7 +172,19 @@ final class ConnectAuthenticator {
         runtime.metrics().refused("connection", now.isEmpty() ? "not_admitted" : "acl_changed");
         connection.denied(
                 audit, "connection", now.isEmpty() ? "not_admitted" : "acl_changed", "the security file has changed");
-        pipeline.get().endSession(code, text, /* discardsWill= */ false);
+        if (connection
+                .plainWillTopic
+                .filter(topic -> !security.mayPublish(now, topic, Optional.empty()))
+                .isPresent()) {
+            pipeline.get().discardWill();
+        }
+        String digest = connection.acl().orElseThrow().digest(admission.get().user());
+        if (now.isEmpty() && access.hasSameAcl(admission.get(), digest)) {
+            // replacing a key or a password must not cost a fleet its queued messages
+            pipeline.get().disconnect(code, text);
+        } else {
+            pipeline.get().endSession(code, text, /* discardsWill= */ false);
+        }
     }
 
     private void refuse(Connection connection, AuthenticationResult.Denied denied, SimpleAuthOutput output) {

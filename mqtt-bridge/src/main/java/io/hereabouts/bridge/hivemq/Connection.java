@@ -2,6 +2,7 @@ package io.hereabouts.bridge.hivemq;
 
 import com.hivemq.extension.sdk.api.auth.SubscriptionAuthorizer;
 import com.hivemq.extension.sdk.api.packets.connect.ConnectPacket;
+import com.hivemq.extension.sdk.api.packets.connect.WillPublishPacket;
 import com.hivemq.extension.sdk.api.packets.general.MqttVersion;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.runtime.CpuQuotas;
@@ -31,6 +32,9 @@ final class Connection {
 
     /** Whether HiveMQ has a will for it that is published only after a delay. */
     final boolean hasDelayedPlainWill;
+
+    /** The topic name of the will that HiveMQ has for the connection, if any. */
+    final Optional<String> plainWillTopic;
 
     /** Replaced once by {@link ConnectChecks}, before the client is admitted. */
     volatile CheckedConnect connect;
@@ -77,6 +81,7 @@ final class Connection {
             case V_3_1_1 -> "3.1.1";
             case V_5 -> "5.0";
         };
+        this.plainWillTopic = connect.getWillPublish().map(WillPublishPacket::getTopic);
         this.cleanStart = connect.getCleanStart();
         this.hasDelayedPlainWill = connect.getWillPublish()
                 .filter(plain -> plain.getWillDelay() > 0)

@@ -16,6 +16,7 @@ import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
@@ -66,14 +67,20 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
             return;
         }
         Optional<String> user = connection.admission().flatMap(Admission::user);
+        StoredAdmission admission = connection
+                .admission()
+                .flatMap(admitted -> connection.acl().map(admitted::toRecord))
+                .orElse(null);
         request = new Request(
                 connection.client,
                 connection.cleanStart,
                 sessionExpirySeconds,
-                new Identity(
-                        edge.security().owner(user).orElse(null),
-                        connection.acl().map(acl -> acl.digest(user)).orElse("")),
-                connection.connect.will().orElse(null),
+                new Identity(edge.security().owner(user).orElse(null), admission),
+                connection
+                        .connect
+                        .will()
+                        .map(will -> will.withAdmission(admission))
+                        .orElse(null),
                 sessionPresent);
         if (sessionPresent) {
             connection.contentFilters().resumed();

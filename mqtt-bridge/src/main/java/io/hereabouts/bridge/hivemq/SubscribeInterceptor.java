@@ -21,6 +21,8 @@ import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.hivemq.internal.ReasonCodes;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.security.AccessControl;
+import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.ConstraintParser;
@@ -140,7 +142,9 @@ final class SubscribeInterceptor implements ClientInterceptor {
             List<PendingFilter> pending = new ArrayList<>();
             List<Subscription> wanted = new ArrayList<>();
             try {
-                List<SubscribeRules.Decision> decisions = rules.decide(input.getSubscribePacket());
+                List<SubscribeRules.Decision> decisions = rules.decide(input.getSubscribePacket()).stream()
+                        .map(this::authorize)
+                        .toList();
                 Set<TopicFilter> statusFilters = new HashSet<>();
                 for (int i = 0; i < filters.size(); i++) {
                     pending.add(begin(decisions.get(i), filters.get(i), statusFilters));
@@ -158,6 +162,27 @@ final class SubscribeInterceptor implements ClientInterceptor {
             ModifiableUserProperties properties = output.getSubscribePacket().getUserProperties();
             properties.removeName(PACKET_ID);
             properties.addUserProperty(PACKET_ID, String.valueOf(packetId));
+        }
+
+        /** Applies the rules of the security file that are not part of the client's ACL. */
+        private SubscribeRules.Decision authorize(SubscribeRules.Decision decision) {
+            AccessControl access = security.access().orElse(null);
+            if (access == null || !(decision instanceof SubscribeRules.Serve serve)) {
+                return decision;
+            }
+            Admission admission = connection.admission().orElseThrow();
+            Subscription wanted = serve.wanted();
+            if (!access.mayJoinGroup(admission, wanted)) {
+                return notAuthorized(wanted, "the share name is reserved");
+            }
+            return decision;
+        }
+
+        private static SubscribeRules.Refuse notAuthorized(Subscription wanted, String why) {
+            return new SubscribeRules.Refuse(
+                    "not_authorized",
+                    ReasonCode.NOT_AUTHORIZED,
+                    "not authorized to subscribe to " + wanted.subscribed().text() + ": " + why);
         }
 
         private PendingFilter begin(

@@ -102,9 +102,9 @@ public final class EdgeMetrics {
         register("rerouted", "to", "member edge");
         register("statuses", "outcome", "sent not_sent");
         register("reconciled", "kind", "unserved stale_session withdrawn");
-        register("session.events", "event", "resumed adopted released expired");
+        register("session.events", "event", "resumed adopted released expired revoked");
         register("retained.delivered", "qos", "0 1 2");
-        register("wills", "outcome", "published dropped disconnected returned refused");
+        register("wills", "outcome", "published dropped disconnected returned refused revoked");
         registry.counter("hereabouts.edge.duplicates");
         registry.counter("hereabouts.edge.stripped");
     }

@@ -2,6 +2,8 @@ package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.avro.StoredAdmission;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +31,7 @@ public final class SessionTable {
     private final Map<String, Long> connections = new HashMap<>();
     private final Set<String> catchingUp = new HashSet<>();
     private final Map<String, String> users = new HashMap<>();
+    private final Map<String, StoredAdmission> admissions = new HashMap<>();
     private final ClientLocations locations;
 
     public SessionTable(ClientLocations locations) {
@@ -52,6 +55,23 @@ public final class SessionTable {
     /** Sets the user before a session gets its first subscription; null after all listeners have removed it. */
     public void setUser(String client, @Nullable String user) {
         users.compute(client, (same, before) -> user);
+    }
+
+    /**
+     * How the client of a session was last authenticated. Null without a security file, and for a session from version
+     * 1.0 or from another field edge until its client connects.
+     */
+    public @Nullable StoredAdmission admissionOf(String client) {
+        return admissions.get(client);
+    }
+
+    public void setAdmission(String client, @Nullable StoredAdmission admission) {
+        admissions.compute(client, (same, before) -> admission);
+    }
+
+    /** The clients whose sessions have an {@linkplain #admissionOf admission}; a view. */
+    public Set<String> admittedClients() {
+        return Collections.unmodifiableSet(admissions.keySet());
     }
 
     public boolean isConnected(String client) {

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.security;
 
 import io.hereabouts.bridge.config.SecuritySettings;
 import io.hereabouts.bridge.config.WatchedFile;
+import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -10,8 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -32,9 +35,14 @@ public final class AccessControl implements AutoCloseable {
     private final WatchedFile<Policy> file;
     private final AuthenticationExecutor executor = new AuthenticationExecutor();
     private final LoginRateLimiter failures = new LoginRateLimiter();
+
+    /** Has two threads, so that tokens expire on time while keys are being fetched. */
     private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-access-timer"));
+            Executors.newScheduledThreadPool(2, DaemonThreads.named("hereabouts-access-timer"));
+
     private final InstantSource clock;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private volatile Set<String> tokenKeys = Set.of();
 
     private AccessControl(
             SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<String> counter) {
@@ -43,6 +51,33 @@ public final class AccessControl implements AutoCloseable {
         Path directory = settings.file().toAbsolutePath().getParent();
         var format = new SecurityFile(descriptors, new TokenFile(directory == null ? Path.of("/") : directory, clock));
         this.file = new WatchedFile<>("security.file", settings.file(), settings.reload(), format, counter);
+        file.onChange(this::notifyListeners);
+        // before the wills of restored sessions are authorized
+        checkTokenKeys();
+        long millis = settings.reload().toMillis();
+        var unused = timer.scheduleWithFixedDelay(this::checkTokenKeys, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Notices that the keys behind {@code jwks-url} have changed, although no file has. */
+    private void checkTokenKeys() {
+        try {
+            Set<String> before = tokenKeys;
+            tokenKeys = file.content()
+                    .tokens()
+                    .filter(rules -> rules.file().isEmpty())
+                    .map(TokenRules::refreshKeys)
+                    .orElse(Set.of());
+            if (!tokenKeys.equals(before)) {
+                notifyListeners();
+            }
+        } catch (RuntimeException e) {
+            // the timer would not run this again
+            LOG.error("Failed to check the keys of jwks-url", e);
+        }
+    }
+
+    private synchronized void notifyListeners() {
+        listeners.forEach(Runnable::run);
     }
 
     /**
@@ -95,6 +130,28 @@ public final class AccessControl implements AutoCloseable {
         return Authentication.authorize(file.content(), admission);
     }
 
+    /**
+     * Whether the user of a session still has the ACL under which the session began. A new password or key does not
+     * matter here: the client can resume its session with new credentials.
+     */
+    public boolean hasSameAcl(Admission admission, String aclDigest) {
+        Policy policy = file.content();
+        return policy.roleNames(admission)
+                .filter(roles -> policy.acl(admission.identity(), roles)
+                        .digest(admission.user())
+                        .equals(aclDigest))
+                .isPresent();
+    }
+
+    /**
+     * False if a grant reserves the subscription's share name, and the client has no such grant for the topic filter.
+     * Reservations are not part of the {@link Acl}, so that adding one ends no session of a rightful member.
+     */
+    public boolean mayJoinGroup(Admission admission, Subscription subscription) {
+        return !subscription.isShared()
+                || file.content().mayJoinGroup(admission, subscription.baseShareName(), subscription.topicFilter());
+    }
+
     Set<Permission> permissions(Admission admission) {
         return Authentication.permissions(file.content(), admission);
     }
@@ -118,9 +175,9 @@ public final class AccessControl implements AutoCloseable {
         return file.content().usesCategories();
     }
 
-    /** Adds a listener, which is called after a changed file has come into force. */
+    /** Adds a listener, which is called after a changed file or changed token keys have come into force. */
     public void onChange(Runnable listener) {
-        file.onChange(listener);
+        listeners.add(listener);
     }
 
     /** Runs a task once, at this time. */

@@ -66,7 +66,7 @@ final class Authentication {
                     policy,
                     new Admission(
                             new Identity(credentials.client(), Optional.of(claims.user())),
-                            new Admission.ByToken(rules.issuer()),
+                            new Admission.ByToken(claims.fingerprint()),
                             claims.roles(),
                             Optional.of(claims.expires())));
         } catch (TokenRules.RefusedTokenException e) {
@@ -93,7 +93,9 @@ final class Authentication {
                     user == null ? "no such user" : hash.isEmpty() ? "has no password" : "wrong password");
         }
         return admitted(
-                policy, new Identity(credentials.client(), Optional.of(name)), new Admission.ByPassword(hash.get()));
+                policy,
+                new Identity(credentials.client(), Optional.of(name)),
+                new Admission.ByPassword(hash.get().fingerprint()));
     }
 
     private static AuthenticationResult admitted(Policy policy, Identity identity, Admission.Proof proof) {
@@ -113,24 +115,22 @@ final class Authentication {
     }
 
     private static Optional<Set<String>> roles(Policy policy, Admission admission) {
-        User user = admission.identity().user().map(policy.users()::get).orElse(null);
-        Admission.Proof proof = admission.proof();
-        if (proof instanceof Admission.Anonymous) {
-            return policy.anonymousRoles();
-        }
-        if (proof instanceof Admission.ByCertificate) {
-            return user == null ? policy.certificateRoles() : Optional.of(user.roles());
-        }
-        if (proof instanceof Admission.ByToken token) {
+        return policy.roleNames(admission).filter(names -> hasValidCredentials(policy, admission));
+    }
+
+    private static boolean hasValidCredentials(Policy policy, Admission admission) {
+        if (admission.proof() instanceof Admission.ByToken token) {
             return policy.tokens()
-                    .filter(rules -> rules.issuer().equals(token.issuer()))
-                    .map(rules -> rules.roles(admission.roles()));
+                    .filter(rules -> rules.accepts(token.fingerprint()))
+                    .isPresent();
         }
-        return user != null
-                        && proof instanceof Admission.ByPassword byPassword
-                        && user.password().equals(Optional.of(byPassword.hash()))
-                ? Optional.of(user.roles())
-                : Optional.empty();
+        return !(admission.proof() instanceof Admission.ByPassword password)
+                || admission
+                        .user()
+                        .map(policy.users()::get)
+                        .flatMap(User::password)
+                        .filter(hash -> hash.fingerprint().equals(password.fingerprint()))
+                        .isPresent();
     }
 
     private static Denied badCredentials(String detail) {

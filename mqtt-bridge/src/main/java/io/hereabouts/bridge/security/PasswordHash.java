@@ -5,6 +5,7 @@ import com.password4j.BcryptFunction;
 import com.password4j.HashingFunction;
 import com.password4j.Password;
 import com.password4j.types.Argon2;
+import io.hereabouts.model.text.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -108,6 +109,11 @@ public final class PasswordHash {
         boolean tooLong = function instanceof BcryptFunction && password.length > BCRYPT_BYTES;
         boolean fits = Password.check(tooLong ? "" : decoded, text).with(function);
         return fits && !tooLong && !decoded.isEmpty();
+    }
+
+    /** Identifies the hash. Nobody can guess the password from the fingerprint, because it does not reveal the salt. */
+    String fingerprint() {
+        return Sha256.hex(text);
     }
 
     @Override

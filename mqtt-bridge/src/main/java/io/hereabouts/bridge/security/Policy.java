@@ -3,12 +3,14 @@ package io.hereabouts.bridge.security;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The contents of the security file. Immutable.
@@ -54,6 +56,35 @@ record Policy(
             }
         });
         return new Acl(publishing, subscribing, identity.user().map(users::get).flatMap(User::location), relays);
+    }
+
+    /** The names of the roles that an admitted client has now, even if its password or key has been replaced. */
+    Optional<Set<String>> roleNames(Admission admission) {
+        Admission.Proof proof = admission.proof();
+        if (proof instanceof Admission.Anonymous) {
+            return anonymousRoles;
+        }
+        if (proof instanceof Admission.ByToken) {
+            return tokens.map(rules -> rules.roles(admission.roles()));
+        }
+        Optional<Set<String>> ofUser = admission.user().map(users::get).map(User::roles);
+        return proof instanceof Admission.ByCertificate ? ofUser.or(() -> certificateRoles) : ofUser;
+    }
+
+    private Stream<Role> rolesOf(Admission admission) {
+        return roleNames(admission).orElse(Set.of()).stream().flatMap(name -> Stream.ofNullable(roles.get(name)));
+    }
+
+    /** See {@link AccessControl#mayJoinGroup}. */
+    boolean mayJoinGroup(Admission admission, String shareName, TopicFilter filter) {
+        boolean isReserved = roles.values().stream()
+                .flatMap(role -> role.subscribe().stream())
+                .flatMap(grant -> grant.groups().stream())
+                .anyMatch(group -> group.reserves(shareName));
+        return !isReserved
+                || rolesOf(admission)
+                        .flatMap(role -> role.subscribe().stream())
+                        .anyMatch(grant -> grant.allowsGroup(admission.identity(), shareName, filter));
     }
 
     boolean hasAny(Set<String> names) {

@@ -2,7 +2,6 @@ package io.hereabouts.bridge.security;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.text.Template;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
@@ -54,24 +53,17 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe, boolean 
         }
     }
 
-    /** @param everywhere whether it covers all subscriptions, plain ones included */
-    record SubscribeGrant(
-            List<Template> topics,
-            boolean everywhere,
-            List<NeighborhoodId> neighborhoods,
-            List<Category> categories,
-            boolean geofences) {
+    /** @param groups the share names that the grant reserves */
+    record SubscribeGrant(List<Template> topics, SubscribeScope within, boolean geofences, List<ReservedGroup> groups) {
 
         private Optional<Acl.Subscribe> of(Identity identity) {
             List<TopicFilter> filters = filters(topics, identity);
-            return filters.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(new Acl.Subscribe(
-                            filters,
-                            everywhere
-                                    ? new SubscribeScope.Everywhere()
-                                    : new SubscribeScope.Some(neighborhoods, categories),
-                            geofences));
+            return filters.isEmpty() ? Optional.empty() : Optional.of(new Acl.Subscribe(filters, within, geofences));
+        }
+
+        boolean allowsGroup(Identity identity, String shareName, TopicFilter filter) {
+            return groups.stream().anyMatch(group -> group.allows(identity, shareName))
+                    && filters(topics, identity).stream().anyMatch(granted -> Coverage.covers(granted, filter));
         }
     }
 

@@ -3,12 +3,14 @@ package io.hereabouts.bridge.security;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.Generations;
 import java.util.List;
@@ -117,6 +119,25 @@ public final class Security {
     public boolean mayPublish(Optional<Acl> acl, String topic, Optional<EntityId> entity) {
         return !topic.startsWith(TopicName.NAMED)
                 && (access.isEmpty() || (acl.isPresent() && acl.get().mayPublish(topic, entity, entities)));
+    }
+
+    /**
+     * Whether a will may be published now: its client would still be admitted, and may still publish it. A will that was
+     * stored without an admission is published, because nothing says whose it is.
+     */
+    public boolean mayPublishWill(ClientWill will) {
+        StoredAdmission stored = will.admission();
+        if (access.isEmpty() || stored == null) {
+            return true;
+        }
+        Admission admission = Admission.of(will.publication().getPublisher(), stored);
+        // An unchanged ACL has authorized the will at CONNECT. Asking it again would lose wills at the start of an
+        // edge, when the members of neighborhoods are not loaded yet.
+        return access.get()
+                .reauthorize(admission)
+                .filter(acl -> acl.digest(admission.user()).equals(stored.getAclDigest())
+                        || acl.mayPublish(will.publication().getTopic(), will.entity(), entities))
+                .isPresent();
     }
 
     /** As {@link #mayPublish}, for a subscription; the neighborhood is empty for a plain one. */

@@ -116,29 +116,32 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         }
         List<Role.SubscribeGrant> subscribe = new ArrayList<>();
         for (Yaml grant : written.list("subscribe")) {
-            Optional<Yaml> within = grant.mapping("within");
-            List<NeighborhoodDescriptor> neighborhoodsOf = new ArrayList<>();
-            List<Category> categories = new ArrayList<>();
-            within.ifPresent(w -> {
-                neighborhoodsOf.addAll(neighborhoodsOf(w, named));
-                categories.addAll(w.allParsed("categories", Category::of));
-                if (neighborhoodsOf.isEmpty() && categories.isEmpty()) {
-                    w.problem("", "expected neighborhoods or categories");
-                }
-                w.done();
-            });
+            SubscribeScope within = within(grant, named);
             subscribe.add(new Role.SubscribeGrant(
-                    topics(grant),
-                    !grant.has("within"),
-                    neighborhoodsOf.stream().map(NeighborhoodDescriptor::id).toList(),
-                    categories,
-                    grant.flag("geofences")));
+                    topics(grant), within, grant.flag("geofences"), grant.allParsed("groups", ReservedGroup::parse)));
             grant.done();
         }
         boolean relays = written.flag("relays");
         Set<Permission> permissions = Set.copyOf(written.allParsed("permissions", Permission::parse));
         written.done();
         return new Role(publish, subscribe, relays, permissions);
+    }
+
+    private static SubscribeScope within(Yaml grant, Map<String, NeighborhoodDescriptor> named) {
+        Yaml within = grant.mapping("within").orElse(null);
+        if (within == null) {
+            return grant.has("within")
+                    ? new SubscribeScope.Some(List.of(), List.of())
+                    : new SubscribeScope.Everywhere();
+        }
+        List<NeighborhoodDescriptor> neighborhoods = neighborhoodsOf(within, named);
+        List<Category> categories = within.allParsed("categories", Category::of);
+        if (neighborhoods.isEmpty() && categories.isEmpty()) {
+            within.problem("", "expected neighborhoods or categories");
+        }
+        within.done();
+        return new SubscribeScope.Some(
+                neighborhoods.stream().map(NeighborhoodDescriptor::id).toList(), categories);
     }
 
     private static List<Template> topics(Yaml grant) {

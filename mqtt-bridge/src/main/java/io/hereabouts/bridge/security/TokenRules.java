@@ -3,27 +3,38 @@ package io.hereabouts.bridge.security;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.KeySourceException;
 import com.nimbusds.jose.RemoteKeySourceException;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.JWKSelector;
+import com.nimbusds.jose.jwk.KeyConverter;
 import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import io.hereabouts.model.text.Sha256;
 import java.nio.file.Path;
+import java.security.Key;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Date;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +67,12 @@ final class TokenRules {
      */
     record ClaimMapping(String userClaim, String rolesClaim, Set<String> roles) {}
 
-    /** What an accepted token says. */
-    record Claims(String user, Set<String> roles, Instant expires) {}
+    /**
+     * What an accepted token says.
+     *
+     * @param fingerprint identifies the settings and the key by which the token was accepted
+     */
+    record Claims(String user, Set<String> roles, Instant expires, String fingerprint) {}
 
     /** The token is not accepted. */
     static final class RefusedTokenException extends Exception {
@@ -80,10 +95,15 @@ final class TokenRules {
     private final Expected wanted;
     private final Optional<Path> file;
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+    private final JWKSource<SecurityContext> keys;
+
+    /** The digests of the issuer's keys; null until they have been fetched. */
+    private volatile @Nullable Set<String> knownKeys;
 
     TokenRules(Expected wanted, JWKSource<SecurityContext> keys, Optional<Path> file, InstantSource clock) {
         this.wanted = wanted;
         this.file = file;
+        this.keys = keys;
         Set<JWSAlgorithm> algorithms = new LinkedHashSet<>();
         wanted.algorithms().forEach(name -> algorithms.add(JWSAlgorithm.parse(name)));
         processor.setJWSTypeVerifier(
@@ -101,6 +121,9 @@ final class TokenRules {
                 };
         claims.setMaxClockSkew(Math.toIntExact(wanted.clockSkew().toSeconds()));
         processor.setJWTClaimsSetVerifier(claims);
+        if (file.isPresent()) {
+            refreshKeys();
+        }
     }
 
     /** The file that the keys are from, if they are from one. */
@@ -108,8 +131,59 @@ final class TokenRules {
         return file;
     }
 
-    String issuer() {
-        return wanted.issuer();
+    /**
+     * Whether a token that was accepted earlier, perhaps by another edge, still meets the settings and has its key among
+     * the issuer's. Never blocks. While the keys have never been available, no key counts as removed.
+     */
+    boolean accepts(String fingerprint) {
+        Set<String> known = knownKeys;
+        return wanted.algorithms().stream().anyMatch(algorithm -> fingerprint.startsWith(settingsPrefix(algorithm)))
+                && (known == null || known.contains(fingerprint.substring(fingerprint.indexOf('.') + 1)));
+    }
+
+    /**
+     * Updates the keys that {@link #accepts} knows, and returns their digests. Blocks for seconds if the cached keys of
+     * {@code jwks-url} have expired and their server is slow.
+     */
+    synchronized Set<String> refreshKeys() {
+        try {
+            List<JWK> all = keys.get(new JWKSelector(new JWKMatcher.Builder().build()), null);
+            knownKeys = KeyConverter.toJavaKeys(all).stream()
+                    .map(TokenRules::digest)
+                    .collect(Collectors.toSet());
+        } catch (KeySourceException e) {
+            // an outage of the issuer revokes nothing; logins report it as keys_unavailable
+        }
+        return Objects.requireNonNullElse(knownKeys, Set.of());
+    }
+
+    private String settingsPrefix(String algorithm) {
+        ClaimMapping claims = wanted.claims();
+        return Sha256.hex(String.join(
+                        "\0", wanted.issuer(), wanted.audience(), algorithm, claims.userClaim(), claims.rolesClaim()))
+                + ".";
+    }
+
+    private static String digest(Key key) {
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(key.getEncoded()));
+    }
+
+    /** Uses the key itself, because a key id is optional, and an issuer may give it to another key. */
+    private String fingerprint(SignedJWT verified) throws JOSEException, RefusedTokenException {
+        JWSHeader header = verified.getHeader();
+        List<? extends Key> candidates = processor.getJWSKeySelector().selectJWSKeys(header, null);
+        for (Key key : candidates) {
+            if (candidates.size() == 1
+                    || verified.verify(processor.getJWSVerifierFactory().createJWSVerifier(header, key))) {
+                String fingerprint = settingsPrefix(header.getAlgorithm().getName()) + digest(key);
+                if (!accepts(fingerprint)) {
+                    // the issuer has just added the key
+                    refreshKeys();
+                }
+                return fingerprint;
+            }
+        }
+        throw new RefusedTokenException("its key has been removed");
     }
 
     /** The roles of a client whose token has these: every token has some more. */
@@ -133,7 +207,7 @@ final class TokenRules {
             if (!(user instanceof String name) || name.isEmpty()) {
                 throw new RefusedTokenException("claim '" + wanted.claims().userClaim() + "' is no text");
             }
-            return new Claims(name, words(claims.getClaims()), expires);
+            return new Claims(name, words(claims.getClaims()), expires, fingerprint(SignedJWT.parse(token)));
         } catch (RemoteKeySourceException e) {
             throw new KeysUnavailableException(wanted.keys() + ": " + e.getMessage());
         } catch (KeySourceException e) {

@@ -56,7 +56,7 @@ final class BrokerRecovery {
         boolean isOnlyHere = owner.isEmpty() && !found.constrained() && (!found.marked() || isForgotten);
         if (own == null && isOnlyHere && !secured && !found.plain().isEmpty()) {
             own = sessions.handOver.claim(client, null, true, null);
-            Session session = sessions.states.begin(own, "");
+            Session session = sessions.states.begin(own, new ClientConnection.Identity(null, null));
             session.expirySeconds = found.expirySeconds();
             session.disconnectedAt = edge.now();
         }

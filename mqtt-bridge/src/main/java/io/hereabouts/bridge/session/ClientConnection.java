@@ -3,6 +3,7 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.delivery.Link;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +28,15 @@ public interface ClientConnection extends Link {
      * Who has connected.
      *
      * @param user that the client id is to belong to; null: anybody may take it
-     * @param aclDigest of user and ACL: a session is resumed only with the same; empty without a security file
+     * @param admission how the client was authenticated; null without a security file
      */
-    record Identity(@Nullable String user, String aclDigest) {}
+    record Identity(@Nullable String user, @Nullable StoredAdmission admission) {
+
+        /** A session is resumed only with the same digest of user and ACL; it is empty without a security file. */
+        String aclDigest() {
+            return admission == null ? "" : admission.getAclDigest();
+        }
+    }
 
     /**
      * The other end, for operators. What is not known is empty.

@@ -173,8 +173,7 @@ final class Connects {
         next.resumed = session != null;
         boolean endsEarlier = own.claim.getCleanStart() || own.phase != OwnClaim.Phase.OWNED;
         own.claim = new SessionClaim(edge.id(), request.identity().user(), endsEarlier, own.claim.getAdopts());
-        Session taken =
-                session == null ? sessions.states.begin(own, request.identity().aclDigest()) : session;
+        Session taken = session == null ? sessions.states.begin(own, request.identity()) : session;
         next.session = taken;
         next.since = edge.now();
         next.stored = request.expirySeconds() == 0 && request.will() == null;

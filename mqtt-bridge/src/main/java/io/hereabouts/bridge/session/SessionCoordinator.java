@@ -66,8 +66,8 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
                                 .reportedBy(will.publication().getPublisher()))),
                 edge.metrics(),
                 this::changed);
-        SessionEncoder encoder =
-                new SessionEncoder(features.subscriptions().table(), features.deliveries(), wills, edge.registry());
+        SessionEncoder encoder = new SessionEncoder(
+                features.table(), features.subscriptions().table(), features.deliveries(), wills, edge.registry());
         this.edge = edge;
         this.features = features;
         this.broker = broker;
@@ -187,7 +187,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     }
 
     /** See {@link Sessions#disconnect}. */
-    boolean disconnect(String client, boolean endsSession) {
+    boolean disconnect(String client, boolean endsSession, String reason) {
         OwnClaim own = claims.get(client);
         if (own == null || own.session == null || own.phase == OwnClaim.Phase.RELEASING) {
             return false;
@@ -195,7 +195,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         ClientConnection connection = own.session.connection;
         if (endsSession) {
             if (connection != null) {
-                connection.takenOver(ReasonCode.ADMINISTRATIVE_ACTION, "an operator has ended the session", false);
+                connection.takenOver(ReasonCode.ADMINISTRATIVE_ACTION, reason, false);
                 close(connection, false, 0);
             }
             states.end(own);
@@ -203,7 +203,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
                     .thenAccept(messages -> edge.metrics().dropped(DropReason.SESSION_ENDED, 1, messages));
             advance(client);
         } else if (connection != null) {
-            connection.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, "disconnected by an operator");
+            connection.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, reason);
         }
         return true;
     }

@@ -4,12 +4,14 @@ import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
+import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
@@ -22,18 +24,25 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the session under a claim into the records by which Kafka's differs from it. Owned by the edge's thread. */
 final class SessionEncoder {
 
+    private final SessionTable sessions;
     private final SubscriptionTable subscriptions;
     private final DeliveryDispatcher deliveries;
     private final Wills wills;
     private final SessionRegistry registry;
 
     SessionEncoder(
-            SubscriptionTable subscriptions, DeliveryDispatcher deliveries, Wills wills, SessionRegistry registry) {
+            SessionTable sessions,
+            SubscriptionTable subscriptions,
+            DeliveryDispatcher deliveries,
+            Wills wills,
+            SessionRegistry registry) {
+        this.sessions = sessions;
         this.subscriptions = subscriptions;
         this.deliveries = deliveries;
         this.wills = wills;
@@ -85,6 +94,12 @@ final class SessionEncoder {
         // while it catches up, its cursor keeps the interests of its old edge
         written.hasQueue = session != null && (session.isPersistent() || session.outbox.isCatchingUp());
         boolean hasCursor = written.hasQueue || !parts.isEmpty();
+        if (hasCursor) {
+            // a will that is on its way to Kafka outlives its session
+            Optional.ofNullable(sessions.admissionOf(own.client))
+                    .or(() -> wills.of(own.client).stream().findFirst().map(ClientWill::admission))
+                    .ifPresent(admission -> parts.put(SessionKey.ADMISSION, admission));
+        }
         StoredQueue queue = null;
         StoredEvents events = null;
         if (session != null) {
@@ -151,6 +166,9 @@ final class SessionEncoder {
     private static byte[] bytes(Object part) {
         if (part instanceof Subscription subscription) {
             return SubscriptionCodec.encode(subscription);
+        }
+        if (part instanceof StoredAdmission admission) {
+            return Framing.encode(admission);
         }
         return part instanceof ClientWill will ? will.encode() : (byte[]) part;
     }

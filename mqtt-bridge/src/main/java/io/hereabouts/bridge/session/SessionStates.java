@@ -18,6 +18,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.ReceivedPublish;
 import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
@@ -66,15 +67,21 @@ final class SessionStates {
     }
 
     /** Begins a new session. */
-    Session begin(OwnClaim own, String aclDigest) {
-        return open(own, deliveries.open(own.client), List.of(), aclDigest);
+    Session begin(OwnClaim own, ClientConnection.Identity identity) {
+        identify(own, identity.admission());
+        return open(own, deliveries.open(own.client), List.of(), identity.aclDigest());
+    }
+
+    /** The user stays the same until the session is removed, because shared budgets are charged to it. */
+    private void identify(OwnClaim own, @Nullable StoredAdmission admission) {
+        table.setAdmission(own.client, admission);
+        table.setUser(own.client, admission == null ? own.claim.getUser() : admission.getUser());
     }
 
     private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received, String aclDigest) {
         Executor whenStored = task -> edge.loop().execute(() -> writer.whenStored(own, task));
         Session session = new Session(outbox, new ReceivedPublishes(received, whenStored), aclDigest);
         own.session = session;
-        table.setUser(own.client, own.claim.getUser());
         directory.opened(own.client, own.claim.getUser());
         return session;
     }
@@ -100,6 +107,7 @@ final class SessionStates {
             wills.restore(own.client, will, disconnectedAt, resumes ? cursor.getExpiryInterval() : 0, now);
         }
         if (outbox != null && resumes) {
+            identify(own, stored.admission());
             Session session = open(own, outbox, cursor.getReceived(), cursor.getAclDigest());
             session.expirySeconds = cursor.getExpiryInterval();
             session.disconnectedAt = disconnectedAt;
@@ -171,6 +179,7 @@ final class SessionStates {
     void attach(OwnClaim own, Session session, ClientConnection connection) {
         ClientConnection.Request request = connection.request();
         session.connection = connection;
+        table.setAdmission(own.client, request.identity().admission());
         session.expirySeconds = request.expirySeconds();
         session.received.persistent(session.isPersistent());
         wills.connected(own.client, request.will(), edge.now());
@@ -260,6 +269,7 @@ final class SessionStates {
         table.locations().put(own.client, null, edge.now());
         listeners.forEach(listener -> listener.removed(own.client));
         table.setUser(own.client, null);
+        table.setAdmission(own.client, null);
     }
 
     /** Whether no will and no QoS 2 publication of the client is on its way to Kafka. */

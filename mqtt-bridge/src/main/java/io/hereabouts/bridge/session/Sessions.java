@@ -115,7 +115,13 @@ public final class Sessions {
      * @param endsSession whether its subscriptions and queued messages are discarded
      */
     public CompletableFuture<Boolean> disconnect(String client, boolean endsSession) {
-        return runtime.loop().submit(() -> sessions.disconnect(client, endsSession));
+        String reason = endsSession ? "an operator has ended the session" : "disconnected by an operator";
+        return runtime.loop().submit(() -> sessions.disconnect(client, endsSession, reason));
+    }
+
+    /** Ends a session that the security file no longer allows; false if it is not here. For the edge's thread. */
+    boolean revoke(String client, String reason) {
+        return sessions.disconnect(client, true, reason);
     }
 
     /** The client has answered packets of its outbox. */

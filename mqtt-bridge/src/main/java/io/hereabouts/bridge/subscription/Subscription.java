@@ -104,6 +104,14 @@ public record Subscription(
         return new Group(neighborhood(), new SubscribedFilter(groupName(), topicFilter));
     }
 
+    /**
+     * The share name to authorize. The group {@code g} with a content filter is named {@code g~<digest>} internally, so
+     * a client that uses such a share name counts as a member of {@code g}.
+     */
+    public String baseShareName() {
+        return share.value().replaceFirst("~[0-9a-f]{32}$", "");
+    }
+
     /** Geofence and content filter are part of a group's identity. */
     private ShareName groupName() {
         return isShared() && !constraint.digest().isEmpty()

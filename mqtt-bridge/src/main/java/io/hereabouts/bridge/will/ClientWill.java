@@ -2,6 +2,7 @@ package io.hereabouts.bridge.will;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.Will;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
@@ -21,13 +22,25 @@ import org.jspecify.annotations.Nullable;
  * @param publication what a PUBLISH of the client would be; it keeps its publication id
  * @param delaySeconds how long to wait for the client to resume its session
  * @param bytes about how much memory it takes
+ * @param admission how its client was authenticated; null without a security file
  */
-public record ClientWill(String key, Publication publication, long delaySeconds, long bytes) {
+public record ClientWill(
+        String key, Publication publication, long delaySeconds, long bytes, @Nullable StoredAdmission admission) {
+
+    /** Creates a will without an admission. */
+    public ClientWill(String key, Publication publication, long delaySeconds, long bytes) {
+        this(key, publication, delaySeconds, bytes, null);
+    }
+
+    public ClientWill withAdmission(@Nullable StoredAdmission ofClient) {
+        return new ClientWill(key, publication, delaySeconds, bytes, ofClient);
+    }
 
     /** The wills that are stored under a claim; those that cannot be read are left out. */
     public static List<ClientWill> decode(StoredClaim session) {
         return session.parts(SessionKey.WILL_PREFIX, Will.class).stream()
                 .flatMap(will -> decode(will).stream())
+                .map(will -> will.withAdmission(session.admission()))
                 .toList();
     }
 
@@ -54,7 +67,8 @@ public record ClientWill(String key, Publication publication, long delaySeconds,
                                 .setLocation(last.toRecord(/* shown= */ false))
                                 .build(),
                         delaySeconds,
-                        bytes);
+                        bytes,
+                        admission);
     }
 
     /** Its {@linkplain SessionKey#part part} of the session. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
@@ -22,9 +23,12 @@ public final class WillWriter implements Wills.Publisher {
 
     private final EdgeRuntime runtime;
     private final Publishing publishing;
+    private final Predicate<ClientWill> authorized;
     private final List<Runnable> retries = new ArrayList<>();
 
-    public WillWriter(EdgeRuntime runtime, Publishing publishing) {
+    /** @param authorized whether a will that is due may still be published */
+    public WillWriter(EdgeRuntime runtime, Publishing publishing, Predicate<ClientWill> authorized) {
+        this.authorized = authorized;
         this.runtime = runtime;
         this.publishing = publishing;
         runtime.every(runtime.config().timing().retry(), this::retry);
@@ -33,7 +37,10 @@ public final class WillWriter implements Wills.Publisher {
     @Override
     public CompletableFuture<Void> publish(ClientWill will) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if (!isDeliverable(will)) {
+        if (!authorized.test(will)) {
+            runtime.metrics().will("revoked");
+            runtime.loop().execute(() -> done.complete(null));
+        } else if (!isDeliverable(will)) {
             runtime.metrics().will("dropped");
             runtime.loop().execute(() -> done.complete(null));
         } else {

@@ -134,7 +134,7 @@ final class SimulatedClient {
                     id,
                     false,
                     3_600,
-                    new Identity(null, ""),
+                    new Identity(null, null),
                     new ClientWill("entity/0", will, WILL_DELAY_SECONDS, 0),
                     true);
         }

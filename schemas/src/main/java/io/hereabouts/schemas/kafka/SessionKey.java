@@ -15,6 +15,7 @@ public record SessionKey(String client, String claim, String part) {
 
     public static final String CLAIM = "claim";
     public static final String CURSOR = "cursor";
+    public static final String ADMISSION = "admission";
     public static final String SUBSCRIPTION_PREFIX = "subscription:";
     public static final String WILL_PREFIX = "will:";
     public static final String PAGE_PREFIX = "page:";

@@ -2,6 +2,7 @@ package io.hereabouts.schemas.kafka;
 
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -85,6 +86,11 @@ public final class StoredClaim {
     /** Only if it {@link #hasCursor}; decoded at each call. */
     public SessionCursor cursor() {
         return decode(parts.get(SessionKey.CURSOR), SessionCursor.class).orElseThrow();
+    }
+
+    /** How the client was last authenticated; null if it was stored without a security file, or by version 1.0. */
+    public @Nullable StoredAdmission admission() {
+        return decode(parts.get(SessionKey.ADMISSION), StoredAdmission.class).orElse(null);
     }
 
     /** By Kafka topic, the lowest offset that the session needs besides what its edge's checkpoint covers. */

@@ -21,6 +21,7 @@ import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.Slice;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.avro.TrackPage;
 import io.hereabouts.schemas.avro.UploadWatermark;
@@ -73,6 +74,7 @@ public final class SchemaIds {
     public static final int UPLOAD_WATERMARK = BASE + 23;
     public static final int TRACK_PAGE = BASE + 24;
     public static final int ENVELOPE = BASE + 25;
+    public static final int STORED_ADMISSION = BASE + 26;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -99,7 +101,8 @@ public final class SchemaIds {
             Map.entry(MEMBERS, Members.getClassSchema()),
             Map.entry(UPLOAD_WATERMARK, UploadWatermark.getClassSchema()),
             Map.entry(TRACK_PAGE, TrackPage.getClassSchema()),
-            Map.entry(ENVELOPE, Envelope.getClassSchema()));
+            Map.entry(ENVELOPE, Envelope.getClassSchema()),
+            Map.entry(STORED_ADMISSION, StoredAdmission.getClassSchema()));
 
     /** By old id, the schemas that earlier releases wrote and this one does not. */
     private static final Map<Integer, Schema> RETIRED = read(Map.of());

@@ -162,6 +162,11 @@ public final class ClientPipeline {
         disconnect(code, reason);
     }
 
+    /** Keeps HiveMQ from publishing the will that it has for this connection. */
+    public void discardWill() {
+        execute(() -> ClientConnectionContext.of(channel).setPreventLwt(true));
+    }
+
     /** Takes no more PUBLISH packets, and disconnects once those before are acknowledged. */
     public void drain() {
         execute(() -> publishes.drain(ReasonCode.SERVER_SHUTTING_DOWN, "the edge is stopping, connect again"));

@@ -1,0 +1,37 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.model.topic.ShareName;
+
+/**
+ * An entry of {@code groups} in a subscribe grant: a share name that clients may use only by such a grant. The entry
+ * <code>team-${username}</code> reserves all share names that begin with {@code team-}, each for one user. Immutable.
+ *
+ * @param prefix the share name, or its text before <code>${username}</code>
+ * @param perUser whether the user name follows the prefix
+ */
+record ReservedGroup(String prefix, boolean perUser) {
+
+    private static final String USER = "${username}";
+
+    /** @throws IllegalArgumentException unless the text is a share name, whose end may be <code>${username}</code> */
+    static ReservedGroup parse(String text) {
+        boolean perUser = text.endsWith(USER);
+        String prefix = perUser ? text.substring(0, text.length() - USER.length()) : text;
+        if (text.isEmpty() || prefix.contains("${")) {
+            throw new IllegalArgumentException("has '" + text + "', expected a share name, which may end in " + USER);
+        }
+        return new ReservedGroup(new ShareName(prefix).value(), perUser);
+    }
+
+    boolean reserves(String shareName) {
+        return perUser ? shareName.startsWith(prefix) : shareName.equals(prefix);
+    }
+
+    boolean allows(Identity identity, String shareName) {
+        return perUser
+                ? identity.user()
+                        .filter(user -> shareName.equals(prefix + user))
+                        .isPresent()
+                : reserves(shareName);
+    }
+}

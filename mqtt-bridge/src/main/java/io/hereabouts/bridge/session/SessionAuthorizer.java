@@ -1,0 +1,106 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.SessionListener;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.security.AccessControl;
+import io.hereabouts.bridge.security.Admission;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionListener;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.schemas.avro.StoredAdmission;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the sessions that the security file no longer allows: offline sessions whose user has another ACL, and members of
+ * groups that are now reserved for others. Sessions are checked when the file changes and when they are restored. Owned
+ * by the edge's thread.
+ */
+public final class SessionAuthorizer implements SessionListener, SubscriptionListener {
+
+    /** 100,000 sessions are checked in 20 s, in steps that do not hold up deliveries. */
+    private static final int CHECKS_PER_TICK = 500;
+
+    private final EdgeRuntime runtime;
+    private final Security security;
+    private final SessionTable table;
+    private final SubscriptionTable subscriptions;
+    private final Set<String> unchecked = new LinkedHashSet<>();
+
+    public SessionAuthorizer(
+            EdgeRuntime runtime, Security security, SessionTable table, SubscriptionTable subscriptions) {
+        this.runtime = runtime;
+        this.security = security;
+        this.table = table;
+        this.subscriptions = subscriptions;
+    }
+
+    /** Begins to follow the security file, if there is one; to be called before the runtime starts. */
+    public void follow(Sessions sessions) {
+        security.access().ifPresent(access -> {
+            access.onChange(() -> runtime.loop().execute(() -> unchecked.addAll(table.admittedClients())));
+            runtime.every(EdgeRuntime.TICK, () -> {
+                for (String client : unchecked.stream().limit(CHECKS_PER_TICK).toList()) {
+                    unchecked.remove(client);
+                    check(client, access, sessions);
+                }
+            });
+        });
+    }
+
+    @Override
+    public void restored(String client) {
+        checkLater(client);
+    }
+
+    /** A group may have been reserved while the SUBSCRIBE was pending. */
+    @Override
+    public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
+        if (subscription.isShared()) {
+            checkLater(subscription.client());
+        }
+    }
+
+    /** A session that was restored without an admission has one now. */
+    @Override
+    public void connected(String client, boolean restored) {
+        if (restored) {
+            checkLater(client);
+        }
+    }
+
+    private void checkLater(String client) {
+        if (security.access().isPresent()) {
+            unchecked.add(client);
+        }
+    }
+
+    private void check(String client, AccessControl access, Sessions sessions) {
+        StoredAdmission stored = table.admissionOf(client);
+        if (stored == null) {
+            return;
+        }
+        Admission admission = Admission.of(client, stored);
+        String reason;
+        if (!access.hasSameAcl(admission, stored.getAclDigest())) {
+            if (table.isConnected(client)) {
+                // the authenticator is about to disconnect the client, with a more exact reason code
+                checkLater(client);
+                return;
+            }
+            reason = "the client's ACL has changed";
+        } else if (!subscriptions.ofClient(client).stream().allMatch(each -> access.mayJoinGroup(admission, each))) {
+            reason = "a share name of the client's subscriptions is now reserved for others";
+        } else {
+            return;
+        }
+        if (sessions.revoke(client, reason)) {
+            runtime.metrics().session("revoked");
+            security.audit().denied("session", client, stored.getUser(), "", "revoked", reason);
+        }
+    }
+}
