@@ -110,7 +110,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 dispatcher,
                 shared,
                 new WillWriter(runtime, publishing, security::mayPublishWill),
-                List.of(router.statuses, named, authorizer));
+                List.of(authorizer, router.statuses, named));
         var sessions = new Sessions(runtime, stored, features, broker, space::hasFailed, /* isNew= */ false);
         var subscribing = new SubscriptionService(
                 runtime,

@@ -102,7 +102,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 dispatcher,
                 shared,
                 new WillWriter(runtime, publishing, security::mayPublishWill),
-                List.of(statuses, named, authorizer));
+                List.of(authorizer, statuses, named));
         var sessions = new Sessions(runtime, sessionTopic, features, broker, producers.kafkaDown(), member.isNew());
         var subscribing = new SubscriptionService(
                 runtime,

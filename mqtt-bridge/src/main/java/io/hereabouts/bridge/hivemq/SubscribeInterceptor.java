@@ -32,6 +32,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -175,6 +176,11 @@ final class SubscribeInterceptor implements ClientInterceptor {
             if (!access.mayJoinGroup(admission, wanted)) {
                 return notAuthorized(wanted, "the share name is reserved");
             }
+            if (UplinkProtocol.isFieldEdge(connection.client)
+                    && wanted.neighborhood().hasMembers()
+                    && !access.mayInspect(admission, wanted.neighborhood())) {
+                return notAuthorized(wanted, "a field edge needs read-world, or a grant that names the neighborhood");
+            }
             return decision;
         }
 
@@ -282,13 +288,14 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     .filter(verdict -> verdict.code() == ReasonCode.SUCCESS)
                     .map(Verdict::reason)
                     .forEach(reasons);
-            subscribe
-                    .withNeighborhood()
-                    .ifPresent(constraint -> statuses.describe(constraint.described(), (warning, entities) -> {
-                        reasons.add(warning);
+            subscribe.withNeighborhood().ifPresent(constraint -> statuses.of(connection.client, constraint.described())
+                    .ifPresent(status -> {
+                        reasons.add(status.getWarning());
                         if (constraint.neighborhood().hasMembers()) {
                             suback.getUserProperties()
-                                    .addUserProperty(runtime.config().names().entities(), String.valueOf(entities));
+                                    .addUserProperty(
+                                            runtime.config().names().entities(),
+                                            String.valueOf(status.getEntityCount()));
                         }
                     }));
             String text = reasons.build()

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -50,5 +51,14 @@ record Status(
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("text and numbers are JSON", e);
         }
+    }
+
+    /** Only {@code neighborhood} and {@code state}, as JSON in UTF-8. */
+    byte[] stateJson() {
+        return JSON.createObjectNode()
+                .put("neighborhood", neighborhood.value())
+                .put("state", getState())
+                .toString()
+                .getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -33,11 +34,16 @@ final class StatusBoard {
     }
 
     private final SubscriptionTable subscriptions;
+    private final BiPredicate<String, NeighborhoodId> mayInspect;
     private final Output output;
     private final Map<NeighborhoodId, Status> known = new HashMap<>();
 
-    /** @param subscriptions that are served */
-    StatusBoard(SubscriptionTable subscriptions, Output output) {
+    /**
+     * @param subscriptions that are served
+     * @param mayInspect whether a client gets the whole status of a neighborhood, or only its state
+     */
+    StatusBoard(SubscriptionTable subscriptions, BiPredicate<String, NeighborhoodId> mayInspect, Output output) {
+        this.mayInspect = mayInspect;
         this.subscriptions = subscriptions;
         this.output = output;
     }
@@ -55,8 +61,11 @@ final class StatusBoard {
         Status before = known.put(status.neighborhood(), status);
         if (!status.equals(before)) {
             Set<Name> sent = new HashSet<>();
+            boolean hasNewState = before == null || !before.getState().equals(status.getState());
             subscriptions.forEachOf(status.neighborhood(), subscription -> {
-                if (sent.add(Name.of(subscription))) {
+                // even a status without a count would reveal that an entity has entered or left
+                if ((hasNewState || mayInspect.test(subscription.client(), status.neighborhood()))
+                        && sent.add(Name.of(subscription))) {
                     send(subscription);
                 }
             });
@@ -132,7 +141,8 @@ final class StatusBoard {
         String id = subscription.name().orElseThrow();
         String topic = HiddenTopics.status(id);
         if (filtersOf(subscription.client()).anyMatch(filter -> filter.matches(topic))) {
-            output.send(subscription.client(), topic, id, status.json());
+            boolean isWhole = mayInspect.test(subscription.client(), status.neighborhood());
+            output.send(subscription.client(), topic, id, isWhole ? status.json() : status.stateJson());
         }
     }
 

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +42,9 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
     public StatusTopics(EdgeRuntime runtime, Subscriptions subscriptions, Sender sender) {
         this.runtime = runtime;
         this.subscriptions = subscriptions;
-        this.board =
-                new StatusBoard(subscriptions.table(), (client, topic, id, json) -> sender.send(client, topic, id, json)
+        this.board = new StatusBoard(
+                subscriptions.table(), subscriptions::mayInspect, (client, topic, id, json) -> sender.send(
+                                client, topic, id, json)
                         .whenComplete((sent, failure) ->
                                 runtime.metrics().status(failure == null && sent ? "sent" : "not_sent")));
         runtime.every(EdgeRuntime.SWEEP, () -> board.retain(subscriptions.neighborhoods()));
@@ -75,14 +75,10 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
                         + HiddenTopics.STATUS);
     }
 
-    /** Passes on the warning, or empty, and the number of entities of a neighborhood, if this edge holds it. */
-    public void describe(NeighborhoodId neighborhood, ObjIntConsumer<String> to) {
-        board.of(neighborhood).ifPresent(status -> to.accept(status.warning(), status.entities()));
-    }
-
-    /** The status of a neighborhood, if this edge holds it. */
-    public Optional<NeighborhoodStatus> of(NeighborhoodId neighborhood) {
+    /** The status of a neighborhood, if this edge holds the neighborhood and the client may inspect it. */
+    public Optional<NeighborhoodStatus> of(String client, NeighborhoodId neighborhood) {
         return board.of(neighborhood)
+                .filter(status -> subscriptions.mayInspect(client, neighborhood))
                 .map(status -> new NeighborhoodStatus(
                         neighborhood.value(),
                         status.worldVersion(),

@@ -94,7 +94,7 @@ public final class FieldEdges {
                     .distinct()
                     .forEach(neighborhood -> {
                         String digest = report.getDigests().get(neighborhood.value());
-                        statuses.of(neighborhood)
+                        statuses.of(client, neighborhood)
                                 .filter(status -> digest != null)
                                 .ifPresent(status -> members()
                                         .ask(new MemberReader.Question(

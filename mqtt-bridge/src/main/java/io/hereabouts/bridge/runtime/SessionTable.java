@@ -2,6 +2,7 @@ package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import java.util.Collections;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Which clients are connected, where they are, and whose sessions are catching up. Owned by the edge's thread. */
@@ -32,6 +34,7 @@ public final class SessionTable {
     private final Set<String> catchingUp = new HashSet<>();
     private final Map<String, String> users = new HashMap<>();
     private final Map<String, StoredAdmission> admissions = new HashMap<>();
+    private final Map<String, Predicate<NeighborhoodId>> inspectable = new HashMap<>();
     private final ClientLocations locations;
 
     public SessionTable(ClientLocations locations) {
@@ -72,6 +75,17 @@ public final class SessionTable {
     /** The clients whose sessions have an {@linkplain #admissionOf admission}; a view. */
     public Set<String> admittedClients() {
         return Collections.unmodifiableSet(admissions.keySet());
+    }
+
+    /** Whether the client may learn the size and the members of a neighborhood, and the resolver's hints about it. */
+    public boolean mayInspect(String client, NeighborhoodId neighborhood) {
+        Predicate<NeighborhoodId> allowed = inspectable.get(client);
+        return allowed == null || allowed.test(neighborhood);
+    }
+
+    /** Sets the rule of {@link #mayInspect} for a session; null removes it. */
+    public void restrictInspection(String client, @Nullable Predicate<NeighborhoodId> allowed) {
+        inspectable.compute(client, (same, before) -> allowed);
     }
 
     public boolean isConnected(String client) {

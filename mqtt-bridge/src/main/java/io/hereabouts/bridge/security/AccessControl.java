@@ -4,6 +4,7 @@ import io.hereabouts.bridge.config.SecuritySettings;
 import io.hereabouts.bridge.config.WatchedFile;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.ops.DaemonThreads;
@@ -150,6 +151,15 @@ public final class AccessControl implements AutoCloseable {
     public boolean mayJoinGroup(Admission admission, Subscription subscription) {
         return !subscription.isShared()
                 || file.content().mayJoinGroup(admission, subscription.baseShareName(), subscription.topicFilter());
+    }
+
+    /**
+     * Whether a client may learn what the world model says about a neighborhood: its size, its members, and why it cannot
+     * be resolved. That needs {@code read-world} or a subscribe grant that names the neighborhood, because the sizes of
+     * invented neighborhoods reveal where entities are.
+     */
+    public boolean mayInspect(Admission admission, NeighborhoodId neighborhood) {
+        return file.content().mayInspect(admission, neighborhood);
     }
 
     Set<Permission> permissions(Admission admission) {

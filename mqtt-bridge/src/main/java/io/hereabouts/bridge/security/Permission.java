@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** What a role allows over HTTP. None implies another. */
 public enum Permission {
-    /** To read entities and resolve neighborhoods. */
+    /** To read entities and resolve neighborhoods; over MQTT, to get the counts and hints of any neighborhood. */
     READ_WORLD,
     /** To put and delete entities. */
     WRITE_WORLD,

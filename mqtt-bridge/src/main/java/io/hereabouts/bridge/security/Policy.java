@@ -3,6 +3,7 @@ package io.hereabouts.bridge.security;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,15 @@ record Policy(
 
     private Stream<Role> rolesOf(Admission admission) {
         return roleNames(admission).orElse(Set.of()).stream().flatMap(name -> Stream.ofNullable(roles.get(name)));
+    }
+
+    /** See {@link AccessControl#mayInspect}. */
+    boolean mayInspect(Admission admission, NeighborhoodId neighborhood) {
+        return rolesOf(admission)
+                .anyMatch(role -> role.permissions().contains(Permission.READ_WORLD)
+                        || role.subscribe().stream()
+                                .anyMatch(grant -> grant.within() instanceof SubscribeScope.Some some
+                                        && some.neighborhoods().contains(neighborhood)));
     }
 
     /** See {@link AccessControl#mayJoinGroup}. */

@@ -128,6 +128,12 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
     }
 
     private static SubscribeScope within(Yaml grant, Map<String, NeighborhoodDescriptor> named) {
+        if (grant.is("within", "plain")) {
+            if (grant.flag("geofences")) {
+                grant.problem("geofences", "is true, but 'within: plain' allows no spatial subscription");
+            }
+            return new SubscribeScope.Plain();
+        }
         Yaml within = grant.mapping("within").orElse(null);
         if (within == null) {
             return grant.has("within")

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Which neighborhoods a client may subscribe to. Immutable. */
-sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScope.Some {
+sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScope.Plain, SubscribeScope.Some {
 
     /** Whether it covers a subscription with this neighborhood, or a plain one. False if that cannot be decided. */
     boolean covers(Optional<NeighborhoodDescriptor> requested);
@@ -26,6 +26,19 @@ sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScop
         @Override
         public String canonical() {
             return "everywhere";
+        }
+    }
+
+    /** Only subscriptions without a neighborhood, which reveal nothing about the world model. */
+    record Plain() implements SubscribeScope {
+        @Override
+        public boolean covers(Optional<NeighborhoodDescriptor> requested) {
+            return requested.isEmpty();
+        }
+
+        @Override
+        public String canonical() {
+            return "plain";
         }
     }
 

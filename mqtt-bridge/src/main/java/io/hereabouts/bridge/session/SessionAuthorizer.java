@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the sessions that the security file no longer allows: offline sessions whose user has another ACL, and members of
- * groups that are now reserved for others. Sessions are checked when the file changes and when they are restored. Owned
- * by the edge's thread.
+ * groups that are now reserved for others. Sessions are checked when the file changes and when they are restored. Also
+ * decides which neighborhoods a session {@linkplain SessionTable#mayInspect may inspect}, so it has to be the first
+ * session listener. Owned by the edge's thread.
  */
 public final class SessionAuthorizer implements SessionListener, SubscriptionListener {
 
@@ -54,6 +55,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
 
     @Override
     public void restored(String client) {
+        restrictInspection(client);
         checkLater(client);
     }
 
@@ -68,9 +70,24 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     /** A session that was restored without an admission has one now. */
     @Override
     public void connected(String client, boolean restored) {
+        restrictInspection(client);
         if (restored) {
             checkLater(client);
         }
+    }
+
+    @Override
+    public void removed(String client) {
+        table.restrictInspection(client, null);
+    }
+
+    private void restrictInspection(String client) {
+        StoredAdmission stored = table.admissionOf(client);
+        security.access()
+                .ifPresent(access -> table.restrictInspection(
+                        client,
+                        neighborhood ->
+                                stored != null && access.mayInspect(Admission.of(client, stored), neighborhood)));
     }
 
     private void checkLater(String client) {

@@ -129,9 +129,11 @@ public final class Subscriptions {
                 refuse(
                         pendingSubscription,
                         ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
-                        Geofence.OfEntity.ofCanonical(area.getValue())
-                                .map(of -> "geofence: entity '" + of.entity() + "' is unknown or not an area")
-                                .orElse("the resolver has sent no area for the moving stage"));
+                        disclosed(
+                                pendingSubscription,
+                                Geofence.OfEntity.ofCanonical(area.getValue())
+                                        .map(of -> "geofence: entity '" + of.entity() + "' is unknown or not an area")
+                                        .orElse("the resolver has sent no area for the moving stage")));
             } else if (table.constraintBytes() > MAX_BYTES) {
                 refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, EDGE_FULL);
             } else {
@@ -194,7 +196,7 @@ public final class Subscriptions {
             @Override
             public void refused(ReasonCode reasonCode, String reason) {
                 if (pendingSubscription.wanted.isConstrained()) {
-                    refuse(pendingSubscription, reasonCode, reason);
+                    refuse(pendingSubscription, reasonCode, disclosed(pendingSubscription, reason));
                 } else {
                     grantInactive(pendingSubscription, reason);
                 }
@@ -203,6 +205,19 @@ public final class Subscriptions {
         pendingSubscription.interests.add(interest);
         pendingSubscription.waiter = waiter;
         interests.acquire(interest, descriptor, now, waiter);
+    }
+
+    /** Withholds a reason from a client that may not inspect the neighborhood: reasons name entities and counts. */
+    private String disclosed(PendingSubscription pendingSubscription, String reason) {
+        NeighborhoodId awaited = pendingSubscription.awaited().neighborhood();
+        return !awaited.hasMembers() || mayInspect(pendingSubscription.client(), awaited)
+                ? reason
+                : "the neighborhood or ENTITY geofence was not resolved; details need the permission read-world";
+    }
+
+    /** See {@link SessionTable#mayInspect}. */
+    public boolean mayInspect(String client, NeighborhoodId neighborhood) {
+        return sessions.mayInspect(client, neighborhood);
     }
 
     /**
@@ -396,7 +411,7 @@ public final class Subscriptions {
             if (pendingSubscription.state != State.READY && now >= pendingSubscription.deadline) {
                 String waiting = pendingSubscription.state == State.ACTIVE
                         ? "the session is catching up"
-                        : interests.waitingFor(pendingSubscription.awaited());
+                        : disclosed(pendingSubscription, interests.waitingFor(pendingSubscription.awaited()));
                 if (pendingSubscription.wanted.isConstrained()) {
                     refuse(
                             pendingSubscription,

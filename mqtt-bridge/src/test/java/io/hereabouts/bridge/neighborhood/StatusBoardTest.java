@@ -27,6 +27,7 @@ class StatusBoardTest {
     private final List<String> told = new ArrayList<>();
     private final StatusBoard board = new StatusBoard(
             table,
+            (client, neighborhood) -> !client.equals("restricted"),
             (client, topic, id, json) ->
                     told.add(client + " " + topic + " " + id + " " + new String(json, StandardCharsets.UTF_8)));
 
@@ -44,6 +45,19 @@ class StatusBoardTest {
         assertThat(told)
                 .containsExactly("c $hereabouts/neighborhoods/here here {\"neighborhood\":\"" + N
                         + "\",\"state\":\"resolved\",\"entities\":4,\"worldVersion\":8}");
+    }
+
+    @Test
+    void shouldSendOnlyChangesOfStateToAClientThatMayNotInspectTheNeighborhood() {
+        board.resolved(status(3, 7));
+        serve("restricted", "air", "here");
+        want("restricted", ALL);
+        board.changed(status(4, 8));
+        board.changed(new Status(N, 0, 9, List.of("zone/1"), "", "did you mean 'vault'?"));
+
+        assertThat(told)
+                .extracting(line -> line.substring(line.indexOf(',')))
+                .containsExactly(",\"state\":\"resolved\"}", ",\"state\":\"incomplete\"}");
     }
 
     @Test
