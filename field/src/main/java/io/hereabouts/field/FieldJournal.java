@@ -2,6 +2,7 @@ package io.hereabouts.field;
 
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.overlay.Codec;
 import io.hereabouts.overlay.Entry;
 import io.hereabouts.overlay.VersionVector;
@@ -12,10 +13,12 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -47,6 +50,21 @@ final class FieldJournal implements Journal {
 
     private record Owner(String edge, int run) {}
 
+    /** More than a record takes besides its publication and its key. */
+    private static final int RECORD_OVERHEAD_BYTES = 50;
+
+    /**
+     * The memory that is charged for a retained publication.
+     *
+     * @param user null unless a client has published it since the edge started: the journal has no users
+     */
+    private record Charge(@Nullable String user, long bytes) {
+        static final Charge NONE = new Charge(null, 0);
+    }
+
+    /** The users' shares of {@code edge.retained-bytes}; includes the publications that wait to be appended. */
+    final SharedBudget retainedMemory;
+
     private final JournalStore store;
     private final JournalSpace space;
     private final EdgeRuntime runtime;
@@ -55,7 +73,7 @@ final class FieldJournal implements Journal {
     private final List<Consumer<Entry>> listeners = new CopyOnWriteArrayList<>();
 
     /** The memory of each retained publication, by its pin. */
-    private final Map<String, Long> retained = new ConcurrentHashMap<>();
+    private final Map<String, Charge> retained = new ConcurrentHashMap<>();
 
     private final AtomicLong retainedBytes = new AtomicLong();
     private int run;
@@ -67,6 +85,7 @@ final class FieldJournal implements Journal {
         this.store = store;
         this.space = space;
         this.runtime = runtime;
+        this.retainedMemory = new SharedBudget(runtime.config().publish().retainedBytes());
         store.value(IDENTITY, Owner.class)
                 .filter(owner -> owner.edge.equals(runtime.config().edge().value()))
                 .ifPresentOrElse(owner -> run = owner.run, this::beginRuns);
@@ -247,16 +266,39 @@ final class FieldJournal implements Journal {
         return new Entry(in, store.versions().get(in) + 1, name, version, body);
     }
 
-    /** Whether there is memory to retain a publication of this size. Thread-safe. */
-    boolean canRetain(RetainedKey key, int bytes) {
-        return retainedBytes.get() - retained.getOrDefault(pin(key), 0L) + memory(bytes)
+    /** Whether there is memory to retain a publication of this size. */
+    private boolean canRetain(RetainedKey key, int bytes) {
+        return retainedBytes.get() - retained.getOrDefault(pin(key), Charge.NONE).bytes + memory(bytes)
                 <= runtime.config().publish().retainedBytes();
     }
 
+    /** By how many bytes the user's retained memory would grow with a publication of this size. Thread-safe. */
+    long retainedGrowth(@Nullable String user, RetainedKey key, int bytes) {
+        Charge before = retained.getOrDefault(pin(key), Charge.NONE);
+        return memory(key, bytes) - (before.user == null || before.user.equals(user) ? before.bytes : 0);
+    }
+
+    /** Charges the publication that is retained under the key, if there is one, to the user who has published it. */
+    void chargeRetained(@Nullable String user, RetainedKey key, int bytes) {
+        if (retained.containsKey(pin(key))) {
+            charge(pin(key), new Charge(user, memory(key, bytes)));
+        }
+    }
+
     private void account(String pin, @Nullable Entry entry) {
-        long bytes = entry == null ? 0 : memory(entry.body().length);
-        Long before = entry == null ? retained.remove(pin) : retained.put(pin, bytes);
-        retainedBytes.addAndGet(bytes - (before == null ? 0 : before));
+        charge(pin, entry == null ? Charge.NONE : new Charge(null, memory(entry.body().length)));
+    }
+
+    private void charge(String pin, Charge next) {
+        Charge before = Objects.requireNonNullElse(
+                next.bytes == 0 ? retained.remove(pin) : retained.put(pin, next), Charge.NONE);
+        retainedBytes.addAndGet(next.bytes - before.bytes);
+        retainedMemory.add(next.user, next.bytes);
+        retainedMemory.add(before.user, -before.bytes);
+    }
+
+    private static long memory(RetainedKey key, int publicationBytes) {
+        return memory(RECORD_OVERHEAD_BYTES + key.entity().getBytes(StandardCharsets.UTF_8).length + publicationBytes);
     }
 
     private static long memory(int bytes) {

@@ -33,9 +33,9 @@ public final class FanOut {
     private static final int FEW = 32;
 
     final Events events;
+    final SessionTable sessions;
 
     private final SubscriptionTable table;
-    private final SessionTable sessions;
     private final EdgeMetrics metrics;
     private final ExactTests tests;
 
@@ -45,7 +45,7 @@ public final class FanOut {
         this.sessions = sessions;
         this.metrics = metrics;
         this.tests = new ExactTests(table, sessions, metrics, quotas);
-        this.events = new Events(metrics, Events.MAX_BYTES);
+        this.events = new Events(metrics, Events.MAX_BYTES, sessions::userOf);
         table.addListener(events);
     }
 

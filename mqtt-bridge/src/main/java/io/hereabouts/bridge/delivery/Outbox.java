@@ -48,6 +48,13 @@ public final class Outbox {
     final CopyQueue waiting;
     final SendWindow window = new SendWindow();
 
+    /**
+     * The user who is charged for its memory; null without a security file. An outbox takes no more than remains
+     * available to that user, so there is always memory for the user's other clients.
+     */
+    @Nullable
+    String user;
+
     /** Up to where it has been offered its copies. */
     Progress progress;
 
@@ -122,7 +129,7 @@ public final class Outbox {
             offerQos0(copy, message);
         } else if (hasSpaceInQueue(copy, now)) {
             long bytes = loadedBytes + copy.ref.loadedBytes();
-            boolean fits = loadedBytes == 0 || bytes <= Math.min(MAX_LOADED_BYTES, all.payloads.free());
+            boolean fits = loadedBytes == 0 || bytes <= Math.min(MAX_LOADED_BYTES, all.payloads.available(user));
             if (connection != null && fits && waiting.hasSpaceInFront()) {
                 load(copy, message);
             }
@@ -137,7 +144,7 @@ public final class Outbox {
             return;
         }
         int bytes = copy.ref.loadedBytes();
-        while (!qos0.isEmpty() && qos0Bytes + bytes > Math.min(all.limits.bytes(), all.payloads.free())) {
+        while (!qos0.isEmpty() && qos0Bytes + bytes > Math.min(all.limits.bytes(), all.payloads.available(user))) {
             boolean discardsOldest = all.limits.discardsOldest();
             overflowed(discardsOldest ? removeQos0() : copy);
             if (!discardsOldest) {
@@ -147,13 +154,13 @@ public final class Outbox {
         copy.message = message;
         qos0.add(copy);
         qos0Bytes += bytes;
-        all.payloads.add(bytes);
+        all.payloads.add(user, bytes);
     }
 
     private Copy removeQos0() {
         Copy copy = qos0.remove();
         qos0Bytes -= copy.ref.loadedBytes();
-        all.payloads.add(-copy.ref.loadedBytes());
+        all.payloads.add(user, -copy.ref.loadedBytes());
         return copy;
     }
 
@@ -161,7 +168,8 @@ public final class Outbox {
     private boolean hasSpaceInQueue(Copy copy, long now) {
         Copy oldest = waiting.peek();
         if (oldest == null
-                || (waiting.size() + window.size() < all.limits.messages() && queueBytes <= all.queues.free())) {
+                || (waiting.size() + window.size() < all.limits.messages()
+                        && queueBytes <= all.queues.available(user))) {
             return true;
         }
         if (oldest.ref.expiresAt() <= now) {
@@ -251,8 +259,10 @@ public final class Outbox {
 
     /** Keeps the budget of all queues up to date. */
     void account() {
-        all.queues.add(waiting.bytes() - queueBytes);
-        queueBytes = waiting.bytes();
+        if (waiting.bytes() != queueBytes) {
+            all.queues.add(user, waiting.bytes() - queueBytes);
+            queueBytes = waiting.bytes();
+        }
     }
 
     private boolean sendQos0(Connection to, long now) {
@@ -279,7 +289,7 @@ public final class Outbox {
             drop(waiting.remove(), DropReason.EXPIRED);
         } else if (copy.needsLoading()) {
             // payloads would pile up in the window while its next packet waits for storage
-            if (window.nextDue() == null || loadedBytes < Math.min(MAX_LOADED_BYTES, all.payloads.free())) {
+            if (window.nextDue() == null || loadedBytes < Math.min(MAX_LOADED_BYTES, all.payloads.available(user))) {
                 loadNext();
             }
             return false;
@@ -390,7 +400,7 @@ public final class Outbox {
             return;
         }
         List<Copy> next = new ArrayList<>();
-        long free = Math.min(LOAD_BYTES, all.payloads.free());
+        long free = Math.min(LOAD_BYTES, all.payloads.available(user));
         Iterator<Copy> copies = Stream.concat(
                         window.copies().stream().filter(copy -> copy.due), waiting.front().stream())
                 .filter(Copy::needsLoading)
@@ -418,14 +428,14 @@ public final class Outbox {
     private void load(Copy copy, Message message) {
         copy.message = message;
         loadedBytes += copy.ref.loadedBytes();
-        all.payloads.add(copy.ref.loadedBytes());
+        all.payloads.add(user, copy.ref.loadedBytes());
     }
 
     private void unload(Copy copy) {
         if (copy.message != null) {
             copy.message = null;
             loadedBytes -= copy.ref.loadedBytes();
-            all.payloads.add(-copy.ref.loadedBytes());
+            all.payloads.add(user, -copy.ref.loadedBytes());
         }
     }
 

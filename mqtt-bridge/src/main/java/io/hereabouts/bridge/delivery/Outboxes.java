@@ -3,6 +3,7 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
@@ -63,8 +64,8 @@ public final class Outboxes {
     final InstantSource clock;
     final FanOut fanOut;
     final UserPropertyNames names;
-    final MemoryBudget payloads;
-    final MemoryBudget queues;
+    final SharedBudget payloads;
+    final SharedBudget queues;
     int round;
 
     private final MessageLoader loader;
@@ -90,8 +91,8 @@ public final class Outboxes {
         this.retentionMillis = config.topics().deliveryRetention().toMillis();
         this.metrics = metrics;
         this.clock = clock;
-        this.payloads = new MemoryBudget(limits.bufferBytes());
-        this.queues = new MemoryBudget(limits.bufferBytes());
+        this.payloads = new SharedBudget(limits.bufferBytes());
+        this.queues = new SharedBudget(limits.bufferBytes());
         this.loader = new MessageLoader(logs);
         this.shared = shared;
     }
@@ -102,6 +103,7 @@ public final class Outboxes {
 
     void add(Outbox outbox) {
         byClient.put(outbox.client, outbox);
+        outbox.user = fanOut.sessions.userOf(outbox.client);
         outbox.account();
     }
 
@@ -196,7 +198,7 @@ public final class Outboxes {
 
     private void orphan(Copy copy) {
         orphans.add(copy);
-        queues.add(CopyQueue.COPY_BYTES);
+        queues.add(null, CopyQueue.COPY_BYTES);
     }
 
     /** A batch at a time, since their payloads have to be loaded. */
@@ -210,7 +212,7 @@ public final class Outboxes {
                 !orphans.isEmpty() && bytes < (4L << 20);
                 bytes += next.get(next.size() - 1).ref.loadedBytes()) {
             next.add(orphans.remove());
-            queues.add(-CopyQueue.COPY_BYTES);
+            queues.add(null, -CopyQueue.COPY_BYTES);
         }
         List<CompletableFuture<Void>> passed = new ArrayList<>();
         load(

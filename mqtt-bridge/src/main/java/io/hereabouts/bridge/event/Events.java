@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,10 +53,15 @@ public final class Events implements SubscriptionTable.DetectionListener {
     private final TopicTree<Set<Tracker>> byFilter = new TopicTree<>();
     private final EdgeMetrics metrics;
     private final long maxBytes;
+    private final Function<String, @Nullable String> userOf;
     private long bytes;
 
-    /** @param maxBytes beyond it, the sessions that have most forget their oldest things */
-    public Events(EdgeMetrics metrics, long maxBytes) {
+    /**
+     * @param maxBytes beyond it, the largest sessions of the user who has most forget their oldest things
+     * @param userOf gives the user of a client id; null without a security file
+     */
+    public Events(EdgeMetrics metrics, long maxBytes, Function<String, @Nullable String> userOf) {
+        this.userOf = userOf;
         this.metrics = metrics;
         this.maxBytes = maxBytes;
     }
@@ -134,14 +140,30 @@ public final class Events implements SubscriptionTable.DetectionListener {
         }
     }
 
+    private record Share(TrackLog log, long bytes) {}
+
+    /** The sessions of one user, the largest first. */
+    private static final class UserShare {
+        final PriorityQueue<Share> sessions =
+                new PriorityQueue<>(1, Comparator.comparingLong(Share::bytes).reversed());
+        long bytes;
+
+        void add(Share session) {
+            sessions.add(session);
+            bytes += session.bytes;
+        }
+    }
+
     /** Frees a twentieth, so that ranking the sessions is rare. */
     private void evict() {
-        record Share(TrackLog log, long bytes) {}
-        PriorityQueue<Share> largest =
-                new PriorityQueue<>(Comparator.comparingLong(Share::bytes).reversed());
-        byClient.values().forEach(log -> largest.add(new Share(log, log.bytes())));
+        Map<@Nullable String, UserShare> byUser = new HashMap<>();
+        byClient.forEach((client, log) -> byUser.computeIfAbsent(userOf.apply(client), user -> new UserShare())
+                .add(new Share(log, log.bytes())));
+        PriorityQueue<UserShare> users = new PriorityQueue<>(Comparator.comparingLong(user -> -user.bytes));
+        users.addAll(byUser.values());
         while (bytes > maxBytes - maxBytes / 20) {
-            Share share = largest.remove();
+            UserShare user = users.remove();
+            Share share = user.sessions.remove();
             Tracker tracker = Collections.max(share.log.trackers.values(), Comparator.comparingLong(Tracker::bytes));
             for (int left = 1 + tracker.size() / 20; left > 0; left--) {
                 tracker.evict();
@@ -149,7 +171,9 @@ public final class Events implements SubscriptionTable.DetectionListener {
             }
             Share rest = new Share(share.log, share.log.bytes());
             bytes -= share.bytes - rest.bytes;
-            largest.add(rest);
+            user.bytes -= share.bytes;
+            user.add(rest);
+            users.add(user);
         }
     }
 

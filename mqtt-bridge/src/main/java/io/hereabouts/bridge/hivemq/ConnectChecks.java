@@ -146,23 +146,23 @@ final class ConnectChecks {
             Placement.eventTime(will.getUserProperties(), names);
             return Optional.empty();
         }
-        String key = keyOf(publisher, facts);
+        String key = keyOf(publisher, facts, will.getRetain());
         // The client's own location is added when the will is published.
-        Publication publication = records.of(will, records.placement(will, rule), publisher.client);
-        return Optional.of(new ClientWill(
-                key,
-                publishing.points().locate(key, publication),
-                will.getWillDelay(),
-                facts.payloadBytes() + facts.otherBytes()));
+        Publication publication =
+                publishing.points().locate(key, records.of(will, records.placement(will, rule), publisher.client));
+        RefusedException.throwIfPresent(
+                publishing.checkRetained(publisher.acl.isPresent() ? publisher.user : null, key, publication));
+        return Optional.of(
+                new ClientWill(key, publication, will.getWillDelay(), facts.payloadBytes() + facts.otherBytes()));
     }
 
     /** Applies the {@link PublishRules}, and returns the will's key in the Kafka topic {@code publications}. */
-    private String keyOf(Publisher publisher, PublishRules.Facts facts) throws RefusedException {
+    private String keyOf(Publisher publisher, PublishRules.Facts facts, boolean retain) throws RefusedException {
         PublishRules rules = publishing.rules();
         if (facts.entities().isEmpty()) {
             boolean isBridged = publishing.isBridged(facts.topic());
             RefusedException.throwIfPresent(isBridged ? rules.checkBridgedWill(facts) : rules.checkLocatedWill(facts));
-            return isBridged || facts.retain() ? Keys.withoutEntity(facts.topic()) : Keys.ofPublisher(publisher.client);
+            return isBridged || retain ? Keys.withoutEntity(facts.topic()) : Keys.ofPublisher(publisher.client);
         }
         PublishRules.Decision decision = rules.decideWill(
                 facts, entity -> security.mayPublish(publisher.acl, facts.topic(), Optional.of(entity)));

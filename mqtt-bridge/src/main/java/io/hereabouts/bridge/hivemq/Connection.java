@@ -141,12 +141,17 @@ final class Connection {
 
     /** Creates a quota for work that HiveMQ's threads do for this connection. The client must have been admitted. */
     synchronized CpuQuotas.Quota openQuota() {
-        return quotas.open(client, admission == null ? null : user());
+        return quotas.open(client, chargedUser());
     }
 
     /** Tells the client by a DISCONNECT that it has exceeded a quota, when no acknowledgement can say so. */
     void disconnectAsTooCostly(String reason) {
         pipeline().ifPresent(open -> open.disconnect(ReasonCode.QUOTA_EXCEEDED, reason));
+    }
+
+    /** The user who is charged for shared budgets; empty for an anonymous client, and null without a security file. */
+    synchronized @Nullable String chargedUser() {
+        return admission == null ? null : user();
     }
 
     /** Sets a task that is cancelled when the connection ends. */

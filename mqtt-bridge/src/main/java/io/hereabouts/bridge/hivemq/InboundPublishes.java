@@ -124,7 +124,7 @@ final class InboundPublishes implements PublishIntake {
                         .rules()
                         .checkBridged(PublicationRecords.facts(publish, List.of()))
                         .map(refused -> refuse(publish, refused))
-                        .orElseGet(() -> new Taken(write(publish, placement, Keys.withoutEntity(topic))));
+                        .orElseGet(() -> take(publish, placement, Keys.withoutEntity(topic)));
             }
             runtime.metrics().dropped(DropReason.NOT_BRIDGED, 0);
         }
@@ -152,7 +152,7 @@ final class InboundPublishes implements PublishIntake {
         Location ofEntity = publishing.points().of(entity);
         Placement placement = readPlacement(publish, rule)
                 .orAt(ofEntity == null ? location.current() : new ReportedLocation(ofEntity));
-        return new Taken(write(publish, placement, entity));
+        return take(publish, placement, entity);
     }
 
     private Placement readPlacement(PublishPacket publish, PublishRule.@Nullable Match rule) throws RefusedException {
@@ -215,6 +215,10 @@ final class InboundPublishes implements PublishIntake {
         }
         // before the move, or what is published there next would seem to have an older location
         Publication publication = records.of(publish, placement, connection.client);
+        refused = publishing.checkRetained(connection.chargedUser(), Keys.withoutEntity(topic), publication);
+        if (refused.isPresent()) {
+            return refuse(publish, refused.get());
+        }
         CompletableFuture<Void> moved = reported == null ? DONE : location.move(reported, false);
         retains |= publish.getRetain();
         CompletableFuture<Void> stored = write(
@@ -231,15 +235,19 @@ final class InboundPublishes implements PublishIntake {
         return connection.mayPublish(publish.getTopic(), publish.getQos().getQosNumber(), publish.getRetain());
     }
 
-    private CompletableFuture<Void> write(PublishPacket publish, Placement placement, String key) {
-        return write(publish, records.of(publish, placement, connection.client), key);
+    private Outcome take(PublishPacket publish, Placement placement, String key) {
+        Publication publication = records.of(publish, placement, connection.client);
+        return publishing
+                .checkRetained(connection.chargedUser(), key, publication)
+                .map(full -> refuse(publish, full))
+                .orElseGet(() -> new Taken(write(publish, publication, key)));
     }
 
     private CompletableFuture<Void> write(PublishPacket publish, Publication publication, String key) {
         int qos = publish.getQos().getQosNumber();
         CompletableFuture<Void> stored = qos == 2
-                ? publishing.writeOnce(received, publish.getPacketId(), key, publication)
-                : publishing.write(qos, key, publication);
+                ? publishing.writeOnce(connection.chargedUser(), received, publish.getPacketId(), key, publication)
+                : publishing.write(connection.chargedUser(), qos, key, publication);
         var unused = stored.whenComplete((done, failure) -> {
             // one that is cancelled is sent again, to the edge that has taken its session over
             if (failure == null || !(failure.getCause() instanceof CancellationException)) {

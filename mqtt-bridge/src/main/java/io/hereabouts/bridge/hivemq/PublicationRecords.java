@@ -57,7 +57,6 @@ final class PublicationRecords {
         return new PublishRules.Facts(
                 publish.getTopic(),
                 publish.getQos().getQosNumber(),
-                publish.getRetain(),
                 publish.getPayload().map(ByteBuffer::remaining).orElse(0),
                 bytesBesidesPayload(publish),
                 entities);

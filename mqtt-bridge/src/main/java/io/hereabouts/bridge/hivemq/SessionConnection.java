@@ -60,8 +60,12 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
 
     @Override
     public void authenticated(boolean sessionPresent, long sessionExpirySeconds) {
-        Optional<RefusedConnect> denied =
-                connection.connect.will().flatMap(this::authorize).or(this::checkUplink);
+        Optional<RefusedConnect> denied = connection
+                .connect
+                .will()
+                .flatMap(this::authorize)
+                .or(this::checkUplink)
+                .or(this::countConnection);
         if (denied.isPresent()) {
             refuse(denied.get().metricTag(), denied.get().code(), denied.get().reason());
             return;
@@ -86,6 +90,16 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
             connection.contentFilters().resumed();
         }
         edge.sessions().connect(this);
+    }
+
+    /** HiveMQ has closed an earlier connection of the client by now, so a user at its limit can still reconnect. */
+    private Optional<RefusedConnect> countConnection() {
+        return edge.security().connections().tryAdd(connection.chargedUser(), 1)
+                ? Optional.empty()
+                : Optional.of(new RefusedConnect(
+                        "many_connections",
+                        ReasonCode.QUOTA_EXCEEDED,
+                        "the user has used up its share of mqtt.max-connections"));
     }
 
     private Optional<RefusedConnect> checkUplink() {
@@ -127,6 +141,7 @@ final class SessionConnection implements ClientConnection, ClientPipeline.Listen
     public void closed(boolean normal, long sessionExpirySeconds) {
         connection.close();
         if (request != null) {
+            edge.security().connections().add(connection.chargedUser(), -1);
             edge.sessions().closed(this, normal, sessionExpirySeconds);
         }
     }

@@ -158,23 +158,19 @@ final class UplinkIntake implements PublishIntake {
         Message message = Message.of(relayed.getKey(), publication, 0);
         Optional<PublishRules.Refuse> refusal =
                 check(message, relayed.getPublication().remaining());
-        if (refusal.isPresent() && refusal.get().reason() != PublishRules.Reason.RETAINED_FULL) {
+        if (refusal.isPresent()) {
             return refuse(refusal.get());
         }
-        // its publisher has had its PUBACK, so it is at least delivered
-        refusal.ifPresent(full ->
-                edge.runtime().metrics().refused("publish", full.reason().name()));
-        Publication accepted = refusal.isEmpty()
-                ? publication
-                : Publication.newBuilder(publication).setRetain(false).build();
         String ofTopic = Keys.withoutEntity(publication.getTopic());
         String key = message.hasEntity()
                 ? message.key()
                 : publication.getRetain() || message.key().equals(ofTopic)
                         ? ofTopic
                         : Keys.ofPublisher(publication.getPublisher());
+        String user = connection.chargedUser();
+        Publication located = edge.publishing().points().locate(key, publication);
         return new Taken(upload.write(relayed, () -> edge.publishing()
-                .write(1, key, edge.publishing().points().locate(key, accepted))
+                .write(user, 1, key, edge.publishing().retainedIfItFits(user, key, located))
                 .thenRun(() -> edge.publishing().count(publication.getQos(), true))));
     }
 
@@ -196,7 +192,6 @@ final class UplinkIntake implements PublishIntake {
         var facts = new PublishRules.Facts(
                 topic,
                 publication.getQos(),
-                publication.getRetain(),
                 payloadBytes,
                 (long) bytes - payloadBytes,
                 message.hasEntity() ? List.of(message.key()) : List.of());

@@ -1,27 +1,26 @@
 package io.hereabouts.bridge.publish;
 
+import io.hereabouts.bridge.runtime.SharedBudget;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Limits the bytes on their way to Kafka: what exceeds the limit fails. Thread-safe. */
 final class BufferLimit {
 
-    private final long bytes;
-    private final AtomicLong inFlight = new AtomicLong();
+    private final SharedBudget inFlight;
 
     /** @param bytes that may be in flight at a time */
     BufferLimit(long bytes) {
-        this.bytes = bytes;
+        this.inFlight = new SharedBudget(bytes);
     }
 
-    /** Reserves the bytes until the write has ended; fails at once if they exceed the limit. */
-    public CompletableFuture<Void> reserve(int size, Supplier<CompletableFuture<Void>> write) {
-        if (inFlight.addAndGet(size) > bytes) {
-            inFlight.addAndGet(-size);
+    /** Reserves the bytes until the write has ended; fails at once if they exceed the user's share of the limit. */
+    public CompletableFuture<Void> reserve(@Nullable String user, int size, Supplier<CompletableFuture<Void>> write) {
+        if (!inFlight.tryAdd(user, size)) {
             return CompletableFuture.failedFuture(new TimeoutException("the buffer is full"));
         }
-        return write.get().whenComplete((done, failure) -> inFlight.addAndGet(-size));
+        return write.get().whenComplete((done, failure) -> inFlight.add(user, -size));
     }
 }

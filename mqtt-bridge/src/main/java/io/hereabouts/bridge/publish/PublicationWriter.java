@@ -13,9 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes publications to Kafka, to one generation at a time. Those of one entity are written in the order in which they
@@ -24,11 +26,16 @@ import org.apache.kafka.common.header.internals.RecordHeader;
  */
 public final class PublicationWriter implements Publishing.Sink {
 
+    private static final int RECORD_OVERHEAD_BYTES = 100;
     private static final Callback NO_CALLBACK = (sender, at, done) -> done.complete(null);
 
     private final EdgeProducer producer;
     private final EdgeProducer qos2Producer;
     private final BufferLimit qos0;
+
+    /** The users' shares of the buffer that QoS 0 and 1 have in common; the producer limits the total itself. */
+    private final BufferLimit producerBuffer;
+
     private volatile Target target;
 
     /** Publications of a generation, and how many are in flight to it. */
@@ -56,6 +63,7 @@ public final class PublicationWriter implements Publishing.Sink {
         this.producer = producers.publications();
         this.qos2Producer = producers.qos2();
         this.target = new Target(topics);
+        this.producerBuffer = new BufferLimit(producer.bufferBytes());
         this.qos0 = new BufferLimit(qos0Bytes);
     }
 
@@ -120,20 +128,29 @@ public final class PublicationWriter implements Publishing.Sink {
     public CompletableFuture<Void> reroute(int qos, String key, byte[] publication, RerouteHeader header) {
         List<Header> headers = List.of(new RecordHeader(RerouteHeader.HEADER, header.bytes()));
         return qos == 0
-                ? qos0.reserve(publication.length, () -> write(producer, key, publication, headers, NO_CALLBACK))
+                ? qos0.reserve(null, publication.length, () -> write(producer, key, publication, headers, NO_CALLBACK))
                 : write(qos2Producer, key, publication, headers, NO_CALLBACK);
     }
 
     @Override
-    public CompletableFuture<Void> write(int qos, String key, Publication publication) {
-        return write(qos, key, Framing.encode(publication), NO_CALLBACK);
+    public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
+        return write(user, qos, key, Framing.encode(publication), NO_CALLBACK);
     }
 
     /** Writes a publication as {@link Publishing#write} describes, and another record after it. */
-    public CompletableFuture<Void> write(int qos, String key, byte[] publication, Callback callback) {
-        return qos == 0
-                ? qos0.reserve(publication.length, () -> write(producer, key, publication, List.of(), callback))
-                : write(qos == 1 ? producer : qos2Producer, key, publication, List.of(), callback);
+    public CompletableFuture<Void> write(
+            @Nullable String user, int qos, String key, byte[] publication, Callback callback) {
+        if (qos == 2) {
+            return write(qos2Producer, key, publication, List.of(), callback);
+        }
+        Supplier<CompletableFuture<Void>> send = () -> write(producer, key, publication, List.of(), callback);
+        Supplier<CompletableFuture<Void>> buffered =
+                user == null ? send : () -> producerBuffer.reserve(user, bufferBytes(key, publication), send);
+        return qos == 0 ? qos0.reserve(user, publication.length, buffered) : buffered.get();
+    }
+
+    private static int bufferBytes(String key, byte[] publication) {
+        return RECORD_OVERHEAD_BYTES + key.length() + publication.length;
     }
 
     private CompletableFuture<Void> write(

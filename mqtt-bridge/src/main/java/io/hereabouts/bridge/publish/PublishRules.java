@@ -57,8 +57,7 @@ public final class PublishRules {
      * @param otherBytes of topic, user properties, response topic, correlation data and content type
      * @param entities the values of the {@code entity} properties
      */
-    public record Facts(
-            String topic, int qos, boolean retain, int payloadBytes, long otherBytes, List<String> entities) {}
+    public record Facts(String topic, int qos, int payloadBytes, long otherBytes, List<String> entities) {}
 
     private static final int AT_LEAST_ONCE = 1;
     private static final int EXACTLY_ONCE = 2;
@@ -69,14 +68,12 @@ public final class PublishRules {
     private final String property;
     private final int maxPayloadBytes;
     private final Predicate<EntityId> known;
-    private final Predicate<Facts> canRetain;
     private final BooleanSupplier kafkaDown;
     private final Supplier<Optional<String>> full;
 
     /**
      * @param property the user property that names the entity, for the texts of refusals
      * @param known whether an entity may be published about
-     * @param canRetain whether there is memory to retain a message
      * @param kafkaDown whether Kafka is known not to answer
      * @param full see {@link Publishing.Sink#full}
      */
@@ -84,14 +81,12 @@ public final class PublishRules {
             String property,
             int maxPayloadBytes,
             Predicate<EntityId> known,
-            Predicate<Facts> canRetain,
             BooleanSupplier kafkaDown,
             Supplier<Optional<String>> full) {
         this.full = full;
         this.property = property;
         this.maxPayloadBytes = maxPayloadBytes;
         this.known = known;
-        this.canRetain = canRetain;
         this.kafkaDown = kafkaDown;
     }
 
@@ -139,10 +134,6 @@ public final class PublishRules {
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                     "user property '" + property + "': the world has no entity " + entity);
         }
-        if (exceedsRetained(facts)) {
-            return retainedFull("no more publications with '" + property + "'");
-        }
-
         return new Accept(entity);
     }
 
@@ -153,7 +144,7 @@ public final class PublishRules {
 
     /** As {@link #checkBridged}, for a will. */
     public Optional<Refuse> checkBridgedWill(Facts facts) {
-        return checkSize(facts, "on a topic of bridge.topics", "on topics of bridge.topics");
+        return checkSize(facts, "on a topic of bridge.topics");
     }
 
     /** Checks a message without entity that has a location or a geofence. */
@@ -163,18 +154,11 @@ public final class PublishRules {
 
     /** As {@link #checkLocated}, for a will. */
     public Optional<Refuse> checkLocatedWill(Facts facts) {
-        return checkSize(facts, "with a location or a geofence", "with a location or a geofence");
+        return checkSize(facts, "with a location or a geofence");
     }
 
-    private Optional<Refuse> checkSize(Facts facts, String ofOne, String ofMany) {
-        return Optional.ofNullable(tooLarge(facts.payloadBytes(), facts.otherBytes(), ofOne))
-                .or(() -> exceedsRetained(facts)
-                        ? Optional.of(retainedFull("no more messages " + ofMany))
-                        : Optional.empty());
-    }
-
-    private boolean exceedsRetained(Facts facts) {
-        return facts.retain() && facts.payloadBytes() > 0 && !canRetain.test(facts);
+    private Optional<Refuse> checkSize(Facts facts, String where) {
+        return Optional.ofNullable(tooLarge(facts.payloadBytes(), facts.otherBytes(), where));
     }
 
     /** Checks the topic name and the Response Topic of any PUBLISH or will, by the rules of {@link TopicName}. */
@@ -199,13 +183,6 @@ public final class PublishRules {
                 ReasonCode.NOT_AUTHORIZED,
                 "not authorized to publish to " + topic
                         + entity.map(id -> " about " + id).orElse(""));
-    }
-
-    private static Refuse retainedFull(String what) {
-        return new Refuse(
-                Reason.RETAINED_FULL,
-                ReasonCode.QUOTA_EXCEEDED,
-                what + " can be retained, the limit is edge.retained-bytes");
     }
 
     private Optional<Refuse> unavailable(boolean needsKafka) {

@@ -2,18 +2,22 @@ package io.hereabouts.bridge.publish;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.EntityPoints;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.Framing;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Decides on what clients publish, and writes it to Kafka. Thread-safe; only the constructor blocks. */
 public final class Publishing {
@@ -21,7 +25,7 @@ public final class Publishing {
     /** Writes publications without RETAIN: to Kafka, or to the journal of a field edge. */
     public interface Sink {
         /** As {@link Publishing#write}. */
-        CompletableFuture<Void> write(int qos, String key, Publication publication);
+        CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
 
         /** Why it has no space for any publication now; empty if it has. */
         default Optional<String> full() {
@@ -31,11 +35,14 @@ public final class Publishing {
 
     /** Writes publications with RETAIN. */
     public interface RetainedSink {
-        /** Whether there is memory to retain a record of this length under the key. */
-        boolean canRetain(RetainedKey key, int bytes);
+        /** The memory of retained publications, in bytes. The sink charges those that it has stored. */
+        SharedBudget retainedMemory();
+
+        /** By how many bytes the user's retained memory would grow with a record of this length; may be negative. */
+        long growth(@Nullable String user, RetainedKey key, int bytes);
 
         /** As {@link Publishing#write}. */
-        CompletableFuture<Void> write(int qos, String key, Publication publication);
+        CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
 
         /**
          * The broker retains, or clears, a message of its own on this topic name; completes when it has replaced ours.
@@ -73,7 +80,6 @@ public final class Publishing {
                 runtime.config().names().entity(),
                 runtime.config().publish().maxPayload(),
                 known,
-                this::canRetain,
                 kafkaDown,
                 writer::full);
     }
@@ -112,42 +118,95 @@ public final class Publishing {
         return kafkaDown.getAsBoolean();
     }
 
-    /** An estimate: the record also has some dozen bytes more, and the client id. */
-    private boolean canRetain(PublishRules.Facts facts) {
-        String key = facts.entities().isEmpty()
-                ? Keys.withoutEntity(facts.topic())
-                : facts.entities().get(0);
-        return retained.canRetain(
-                new RetainedKey(facts.topic(), key), Math.toIntExact(facts.payloadBytes() + facts.otherBytes()));
+    /**
+     * Refuses a publication with RETAIN for which the user has no memory left. A publication that clears a retained one,
+     * or replaces one of the same user that is at least as large, is never refused.
+     *
+     * @param user null without a security file
+     */
+    public Optional<PublishRules.Refuse> checkRetained(@Nullable String user, String key, Publication publication) {
+        long growth = retainedGrowth(user, key, publication);
+        if (growth == 0 || growth <= retained.retainedMemory().available(user)) {
+            return Optional.empty();
+        }
+        return Optional.of(new PublishRules.Refuse(
+                PublishRules.Reason.RETAINED_FULL,
+                ReasonCode.QUOTA_EXCEEDED,
+                "no more messages can be retained, the limit is " + (user == null ? "" : "the user's share of ")
+                        + "edge.retained-bytes"));
+    }
+
+    /**
+     * Removes the RETAIN flag, and counts that, if {@link #checkRetained} refuses the publication. For wills and uploads:
+     * their publishers cannot be refused any more, so they are at least delivered.
+     */
+    public Publication retainedIfItFits(@Nullable String user, String key, Publication publication) {
+        if (checkRetained(user, key, publication).isEmpty()) {
+            return publication;
+        }
+        runtime.metrics().refused("publish", PublishRules.Reason.RETAINED_FULL.name());
+        return Publication.newBuilder(publication).setRetain(false).build();
+    }
+
+    private long retainedGrowth(@Nullable String user, String key, Publication publication) {
+        if (!publication.getRetain() || !publication.getPayload().hasRemaining()) {
+            return 0;
+        }
+        return Math.max(
+                0,
+                retained.growth(
+                        user, new RetainedKey(publication.getTopic(), key), Framing.encode(publication).length));
+    }
+
+    /** Reserves retained memory while a write is in flight, so that a burst cannot exceed the user's share. */
+    private CompletableFuture<Void> reservingRetained(
+            @Nullable String user, String key, Publication publication, Supplier<CompletableFuture<Void>> write) {
+        long growth = retainedGrowth(user, key, publication);
+        if (growth == 0) {
+            return write.get();
+        }
+        retained.retainedMemory().add(user, growth);
+        return write.get()
+                .whenComplete((done, failure) -> retained.retainedMemory().add(user, -growth));
     }
 
     /**
      * Writes a message; completes when Kafka has it, or exceptionally when it does not.
      *
+     * @param user who is charged for buffers and retained memory; null without a security file
      * @param qos how it is written, which may differ from the QoS in the message: 0 fails at once if the buffer is
      *     full, 1 after {@code edge.publish-timeout}, 2 is retried until Kafka acknowledges it
      * @param key the entity, or {@link Keys#withoutEntity}
      */
-    public CompletableFuture<Void> write(int qos, String key, Publication publication) {
-        return publication.getRetain() ? retained.write(qos, key, publication) : writer.write(qos, key, publication);
+    public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
+        return reservingRetained(user, key, publication, () -> send(user, qos, key, publication));
+    }
+
+    private CompletableFuture<Void> send(@Nullable String user, int qos, String key, Publication publication) {
+        return publication.getRetain()
+                ? retained.write(user, qos, key, publication)
+                : writer.write(user, qos, key, publication);
     }
 
     /** As {@link #write}, for a PUBLISH of QoS 2, which its session has to store first. */
     public CompletableFuture<Void> writeOnce(
-            ReceivedPublishes session, int packetId, String key, Publication publication) {
+            @Nullable String user, ReceivedPublishes session, int packetId, String key, Publication publication) {
+        Supplier<CompletableFuture<Void>> write = () -> session.accept(
+                packetId,
+                publication.getPublicationId(),
+                id -> send(
+                        user,
+                        2,
+                        key,
+                        id.equals(publication.getPublicationId())
+                                ? publication
+                                : Publication.newBuilder(publication)
+                                        .setPublicationId(id)
+                                        .build()));
         return qos2.reserve(
+                user,
                 Framing.encode(publication).length + WAITING_BYTES,
-                () -> session.accept(
-                        packetId,
-                        publication.getPublicationId(),
-                        id -> write(
-                                2,
-                                key,
-                                id.equals(publication.getPublicationId())
-                                        ? publication
-                                        : Publication.newBuilder(publication)
-                                                .setPublicationId(id)
-                                                .build())));
+                () -> reservingRetained(user, key, publication, write));
     }
 
     /** Counts the final result of a {@link #write}. */

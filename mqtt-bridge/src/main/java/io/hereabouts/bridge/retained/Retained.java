@@ -10,8 +10,10 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.charset.StandardCharsets;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +24,24 @@ final class Retained {
     /** About how much memory the objects around a publication take. */
     private static final int OVERHEAD_BYTES = 320;
 
+    /** The header of a record in {@code retained} that names the user who is charged for it, in UTF-8. */
+    static final String USER_HEADER = "user";
+
     private final RetainedKey key;
     private final SourcePosition position;
     private final byte[] framed;
     private final RecordRef ref;
     private final @Nullable Location location;
+    private final @Nullable String user;
 
     private Retained(
-            RetainedKey key, SourcePosition position, byte[] framed, RecordRef ref, @Nullable Location location) {
+            RetainedKey key,
+            SourcePosition position,
+            byte[] framed,
+            RecordRef ref,
+            @Nullable Location location,
+            @Nullable String user) {
+        this.user = user;
         this.location = location;
         this.key = key;
         this.position = position;
@@ -46,7 +58,18 @@ final class Retained {
             throw new UndecodableException("the publication's topic name does not match its key");
         }
         TopicPartition log = new TopicPartition(record.topic(), record.partition());
-        return new Retained(key, position, record.value(), RecordRef.of(log, record, publication), message.location());
+        Header header = record.headers().lastHeader(USER_HEADER);
+        String user = header == null || header.value() == null
+                ? null
+                : new String(header.value(), StandardCharsets.UTF_8).intern();
+        return new Retained(
+                key, position, record.value(), RecordRef.of(log, record, publication), message.location(), user);
+    }
+
+    /** The user who published it; null if it was written without a security file, or not by an edge. */
+    @Nullable
+    String user() {
+        return user;
     }
 
     /** Where its record is. */

@@ -90,8 +90,7 @@ final class RetainedLog {
         for (RetainedKey key : outOfOrder) {
             SourcePosition position = table.position(key);
             if (position != null) {
-                Retained last = table.get(key);
-                writer.rewrite(key, position, last == null ? null : last.framed());
+                writer.rewrite(key, position, table.get(key));
             }
         }
         outOfOrder.clear();

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,17 +35,15 @@ final class RetainedTable {
      */
     private static final long MAX_TOMBSTONE_BYTES = 16L << 20;
 
-    private final long maxBytes;
+    private final SharedBudget memory;
     private final Map<RetainedKey, Retained> all = new ConcurrentHashMap<>();
     private final Map<String, List<RetainedKey>> byEntity = new HashMap<>();
-    private final AtomicLong bytes = new AtomicLong();
-    private final AtomicLong reserved = new AtomicLong();
     private final Map<RetainedKey, SourcePosition> tombstones = new LinkedHashMap<>();
     private long tombstoneBytes;
 
-    /** @param maxBytes of memory that {@link #hasCapacity} allows */
+    /** @param maxBytes of memory for new publications; those that Kafka has are loaded in any case */
     RetainedTable(long maxBytes) {
-        this.maxBytes = maxBytes;
+        this.memory = new SharedBudget(maxBytes);
     }
 
     /** Takes note of a retained publication. */
@@ -54,10 +52,14 @@ final class RetainedTable {
         Change change = compare(key, next.position());
         if (change == Change.APPLIED) {
             removeTombstone(key);
-            remove(key);
-            all.put(key, next);
-            byEntity.computeIfAbsent(key.entity(), e -> new ArrayList<>(1)).add(key);
-            bytes.addAndGet(Retained.bytes(key, next.framed().length));
+            // in one step: a publisher must not take the update of a key for a new key
+            Retained before = all.put(key, next);
+            if (before == null) {
+                byEntity.computeIfAbsent(key.entity(), e -> new ArrayList<>(1)).add(key);
+            } else {
+                memory.add(before.user(), -Retained.bytes(key, before.framed().length));
+            }
+            memory.add(next.user(), Retained.bytes(key, next.framed().length));
         }
         return change;
     }
@@ -134,21 +136,24 @@ final class RetainedTable {
         return all.size();
     }
 
-    /** About how much memory they take; for any thread. */
+    /** About how much memory they take, with those in flight to Kafka; for any thread. */
     public long bytes() {
-        return bytes.get();
+        return memory.used();
     }
 
-    /** Reserves memory for what is in flight to Kafka; a negative number frees it. For any thread. */
-    public void reserve(long delta) {
-        reserved.addAndGet(delta);
+    SharedBudget memory() {
+        return memory;
     }
 
-    /** Whether there is memory to retain a record of this length under the key. For any thread. */
-    public boolean hasCapacity(RetainedKey key, int framed) {
+    /**
+     * By how many bytes the user's memory would grow with a record of this length under the key. Replacing another
+     * user's publication frees nothing for this user. For any thread.
+     */
+    long growth(@Nullable String user, RetainedKey key, int framed) {
         Retained before = all.get(key);
-        long freed = before == null ? 0 : Retained.bytes(key, before.framed().length);
-        return bytes.get() + reserved.get() - freed + Retained.bytes(key, framed) <= maxBytes;
+        return before != null && (user == null || before.user() == null || user.equals(before.user()))
+                ? (long) framed - before.framed().length
+                : Retained.bytes(key, framed);
     }
 
     private void addTombstone(RetainedKey key, SourcePosition position) {
@@ -177,7 +182,7 @@ final class RetainedTable {
     private void remove(RetainedKey key) {
         Retained before = all.remove(key);
         if (before != null) {
-            bytes.addAndGet(-Retained.bytes(key, before.framed().length));
+            memory.add(before.user(), -Retained.bytes(key, before.framed().length));
             List<RetainedKey> ofEntity = byEntity.get(key.entity());
             if (ofEntity != null) {
                 ofEntity.remove(key);

@@ -3,12 +3,14 @@ package io.hereabouts.bridge.retained;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeProducer;
+import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -36,7 +38,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
 
     /**
      * @param topic {@code retained}
-     * @param table where memory is reserved for what is in flight
+     * @param table the publications that are retained
      */
     RetainedWriter(
             PublicationWriter publications,
@@ -54,28 +56,31 @@ final class RetainedWriter implements Publishing.RetainedSink {
     }
 
     @Override
-    public boolean canRetain(RetainedKey key, int framed) {
-        return table.hasCapacity(key, framed);
+    public SharedBudget retainedMemory() {
+        return table.memory();
+    }
+
+    @Override
+    public long growth(@Nullable String user, RetainedKey key, int framed) {
+        return table.growth(user, key, framed);
     }
 
     /** Completes when Kafka has acknowledged the publication and the record about it in {@code retained}. */
     @Override
-    public CompletableFuture<Void> write(int qos, String entity, Publication message) {
+    public CompletableFuture<Void> write(@Nullable String user, int qos, String entity, Publication message) {
         byte[] publication = Framing.encode(message);
         boolean clears = !message.getPayload().hasRemaining();
         RetainedKey key = new RetainedKey(message.getTopic(), entity);
         // Kafka refuses a timestamp from the future, and the clock of a field edge may be wrong
         long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
-        long bytes = clears ? 0 : Retained.bytes(key, publication.length);
-        table.reserve(bytes);
         return publications
-                .write(qos, entity, publication, (sender, at, done) -> {
+                .write(user, qos, entity, publication, (sender, at, done) -> {
                     if (at.offset() < 0) {
                         done.completeExceptionally(
                                 new InvalidOffsetException("Kafka returned no offset for the publication"));
                         return;
                     }
-                    sender.send(record(key, at, time, clears ? null : publication), (offset, failure) -> {
+                    sender.send(record(key, at, time, clears ? null : publication, user), (offset, failure) -> {
                         if (failure == null) {
                             done.complete(null);
                         } else {
@@ -83,7 +88,6 @@ final class RetainedWriter implements Publishing.RetainedSink {
                         }
                     });
                 })
-                .whenComplete((ok, failure) -> table.reserve(-bytes))
                 .thenCompose(stored -> Keys.isEntity(entity)
                         ? CompletableFuture.<Void>completedStage(null)
                         : broker.removeUpTo(key.topic(), time).thenAccept(later -> {}));
@@ -117,10 +121,12 @@ final class RetainedWriter implements Publishing.RetainedSink {
     /**
      * Writes again what stands under a key, because something older was written after it.
      *
-     * @param publication null if nothing is retained
+     * @param last null if nothing is retained
      */
-    void rewrite(RetainedKey key, SourcePosition at, byte @Nullable [] publication) {
-        producer.send(record(key, at, null, publication), (offset, failure) -> {
+    void rewrite(RetainedKey key, SourcePosition at, @Nullable Retained last) {
+        var record =
+                last == null ? record(key, at, null, null, null) : record(key, at, null, last.framed(), last.user());
+        producer.send(record, (offset, failure) -> {
             if (failure != null) {
                 LOG.warn(
                         "Failed to reconcile {}; it holds a stale publication until an edge starts: {}",
@@ -131,8 +137,13 @@ final class RetainedWriter implements Publishing.RetainedSink {
     }
 
     private ProducerRecord<byte[], byte[]> record(
-            RetainedKey key, SourcePosition at, @Nullable Long time, byte @Nullable [] value) {
+            RetainedKey key, SourcePosition at, @Nullable Long time, byte @Nullable [] value, @Nullable String user) {
         byte[] bytes = key.bytes();
-        return new ProducerRecord<>(topic, Partitions.partitionOf(bytes, partitions), time, bytes, value, at.headers());
+        var record = new ProducerRecord<>(
+                topic, Partitions.partitionOf(bytes, partitions), time, bytes, value, at.headers());
+        if (user != null) {
+            record.headers().add(Retained.USER_HEADER, user.getBytes(StandardCharsets.UTF_8));
+        }
+        return record;
     }
 }

@@ -76,7 +76,7 @@ public final class EdgeMetrics {
                         + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
                         + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug"
                         + " location location_pinned will_location will_geofence will_event_time field_edge"
-                        + " will_topic_name");
+                        + " will_topic_name many_connections");
         refusals(
                 "connection",
                 "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header too_costly bug"

@@ -4,6 +4,7 @@ import io.hereabouts.schemas.kafka.KafkaConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -26,9 +27,12 @@ public final class EdgeProducer implements AutoCloseable {
 
     private final KafkaProducer<byte[], byte[]> producer;
     private final KafkaHealth health;
+    private final long bufferBytes;
 
-    private EdgeProducer(KafkaProducer<byte[], byte[]> producer, KafkaHealth health) {
-        this.producer = producer;
+    private EdgeProducer(Map<String, Object> settings, KafkaHealth health) {
+        this.producer = new KafkaProducer<>(settings);
+        this.bufferBytes = (Long) Objects.requireNonNull(
+                ProducerConfig.configDef().parse(settings).get(ProducerConfig.BUFFER_MEMORY_CONFIG));
         this.health = health;
     }
 
@@ -54,7 +58,7 @@ public final class EdgeProducer implements AutoCloseable {
         // By default the client forgets all topics as soon as no broker answers. Then a record would fail at once, not
         // after the timeout, and one of QoS 2 for good, although nothing but storing it can release its PUBREC.
         settings.put(CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG, "none");
-        EdgeProducer opened = new EdgeProducer(new KafkaProducer<>(settings), health);
+        EdgeProducer opened = new EdgeProducer(settings, health);
         try {
             for (String topic : topics) {
                 opened.awaitMetadata(topic);
@@ -76,6 +80,11 @@ public final class EdgeProducer implements AutoCloseable {
      */
     public static EdgeProducer openWithoutTimeout(KafkaConnection kafka, String clientId, List<String> topics) {
         return open(kafka, clientId, NO_TIMEOUT, topics, new KafkaHealth());
+    }
+
+    /** The producer's {@code buffer.memory}. */
+    public long bufferBytes() {
+        return bufferBytes;
     }
 
     /** How many partitions the topic has; only for topics named at opening. */

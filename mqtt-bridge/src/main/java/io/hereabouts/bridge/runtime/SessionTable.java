@@ -1,9 +1,9 @@
 package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.StoredAdmission;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.security;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.entity.Category;
@@ -31,6 +32,7 @@ public final class Security {
     private final Optional<AccessControl> access;
     private final EntityLookup entities;
     private final Audit audit;
+    private final SharedBudget connections;
 
     /** @throws IllegalStateException with everything that is wrong with the security file */
     public Security(EdgeRuntime runtime, Subscriptions subscriptions, Supplier<Generations> generations) {
@@ -65,6 +67,9 @@ public final class Security {
     private Security(EdgeRuntime runtime, Subscriptions subscriptions, EntityLookup entities) {
         EdgeConfig config = runtime.config();
         this.strictEntities = config.publish().strictEntities();
+        int maxConnections = config.mqtt().listeners().maxConnections();
+        boolean isLimited = maxConnections > 0 && config.mqtt().security().isPresent();
+        this.connections = new SharedBudget(isLimited ? maxConnections : Long.MAX_VALUE);
         this.audit = new Audit(runtime.clock());
         // closed after the security file is no longer watched
         runtime.onClose(() -> subscriptions.hold(Set.of(), runtime.now()));
@@ -95,6 +100,11 @@ public final class Security {
     /** Who may connect; empty without a security file. */
     public Optional<AccessControl> access() {
         return access;
+    }
+
+    /** The users' shares of {@code mqtt.max-connections}; HiveMQ limits the total. */
+    public SharedBudget connections() {
+        return connections;
     }
 
     public Audit audit() {

@@ -78,7 +78,7 @@ final class Connects {
             connection.refuse(
                     "will_buffer_full",
                     ReasonCode.QUOTA_EXCEEDED,
-                    "the wills of this edge's clients take too much memory, try again later");
+                    "the wills of this edge's or this user's clients take too much memory, try again later");
         } else if (needsKafka(request) && kafkaDown.getAsBoolean()) {
             refuseWill(connection);
         } else {

@@ -41,6 +41,9 @@ final class PendingSubscription {
 
     Interests.@Nullable Waiter waiter;
 
+    /** The bytes that are charged to its user until it is served or refused. */
+    long reservedBytes;
+
     final long deadline;
     final long timeout;
     final Outcome outcome;

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Intersection;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -54,20 +56,30 @@ public final class SubscriptionTable {
     private final Set<String> fieldEdges = new HashSet<>();
     private final Map<NeighborhoodId, Area> resolvedAreas = new HashMap<>();
 
+    /** The memory of all geofences and content filters, in bytes, with those of pending subscriptions. */
+    final SharedBudget memory = new SharedBudget(Subscriptions.MAX_BYTES);
+
+    /** The user who is charged for a resolved area: the first who has asked for it. */
+    private final Map<NeighborhoodId, String> areaUsers = new HashMap<>();
+
     /** By client, the memory of its geofences and content filters. */
     private final Map<String, Long> bytesOf = new HashMap<>();
 
     private final List<DetectionListener> listeners = new ArrayList<>(1);
     private final ClientLocations locations;
     private final ToLongFunction<Subscription> handles;
-    private long bytes;
+    private final Function<String, @Nullable String> userOf;
     private int size;
 
     public SubscriptionTable(ClientLocations locations) {
-        this(locations, Subscription::handle);
+        this(locations, Subscription::handle, client -> null);
     }
 
-    SubscriptionTable(ClientLocations locations, ToLongFunction<Subscription> handles) {
+    SubscriptionTable(
+            ClientLocations locations,
+            ToLongFunction<Subscription> handles,
+            Function<String, @Nullable String> userOf) {
+        this.userOf = userOf;
         this.locations = locations;
         this.handles = handles;
     }
@@ -113,6 +125,7 @@ public final class SubscriptionTable {
                     .add(subscription);
         }
         for (NeighborhoodId id : subscription.constraint().resolvedAreas().keySet()) {
+            expectArea(id, subscription.client());
             ofResolvedArea.computeIfAbsent(id, same -> new HashSet<>(2)).add(subscription);
         }
         if (subscription.isShared()) {
@@ -244,7 +257,7 @@ public final class SubscriptionTable {
             return List.of();
         }
         Area before = area == null ? resolvedAreas.remove(id) : resolvedAreas.put(id, area);
-        bytes += Constraint.bytes(area) - Constraint.bytes(before);
+        memory.add(areaUsers.get(id), Constraint.bytes(area) - Constraint.bytes(before));
         return reindex(ofResolvedArea.getOrDefault(id, Set.of()));
     }
 
@@ -261,11 +274,20 @@ public final class SubscriptionTable {
     /** Forgets the resolved areas that nobody follows any more. */
     void retainAreas(Predicate<NeighborhoodId> wanted) {
         resolvedAreas.keySet().stream().filter(wanted.negate()).toList().forEach(id -> changed(id, null));
+        areaUsers.keySet().removeIf(wanted.negate());
+    }
+
+    /** Charges the area that the resolver is going to send to the client's user, unless another has asked for it. */
+    void expectArea(NeighborhoodId id, String client) {
+        String user = userOf.apply(client);
+        if (user != null && !resolvedAreas.containsKey(id)) {
+            areaUsers.putIfAbsent(id, user);
+        }
     }
 
     /** About how much memory the geofences and content filters of all clients take. */
     long constraintBytes() {
-        return bytes;
+        return memory.used();
     }
 
     /** The same for one client; 0 if it has none. */
@@ -276,7 +298,7 @@ public final class SubscriptionTable {
     private void account(Subscription subscription, int sign) {
         long delta = sign * subscription.constraint().bytes();
         if (delta != 0) {
-            bytes += delta;
+            memory.add(userOf.apply(subscription.client()), delta);
             bytesOf.merge(subscription.client(), delta, (a, b) -> a + b == 0 ? null : a + b);
         }
     }

@@ -47,9 +47,9 @@ public final class Subscriptions {
     /** Memory for the geofences and content filters of one client, and of all. */
     private static final long MAX_CLIENT_BYTES = 32L << 20;
 
-    private static final long MAX_BYTES = 256L << 20;
-    private static final String EDGE_FULL =
-            "the edge's geofences and content filters would take more than " + (MAX_BYTES >> 20) + " MiB";
+    static final long MAX_BYTES = 256L << 20;
+    private static final String EDGE_FULL = "the edge's geofences and content filters would take more than "
+            + (MAX_BYTES >> 20) + " MiB, or than the user's share of that";
 
     private final EdgeId edge;
     private final SessionTable sessions;
@@ -82,7 +82,7 @@ public final class Subscriptions {
 
         this.edge = edge;
         this.sessions = sessions;
-        this.table = new SubscriptionTable(sessions.locations());
+        this.table = new SubscriptionTable(sessions.locations(), Subscription::handle, sessions::userOf);
 
         this.interests = new Interests(requests, applied, generations, retryMillis, firstRequestId);
     }
@@ -97,7 +97,7 @@ public final class Subscriptions {
             Subscription wanted, long now, long timeoutMillis, PendingSubscription.Outcome outcome) {
         PendingSubscription pendingSubscription =
                 new PendingSubscription(wanted, now + timeoutMillis, timeoutMillis, outcome);
-        Optional<String> full = exceededLimit(wanted);
+        Optional<String> full = reserveMemory(pendingSubscription);
         pending.add(pendingSubscription);
         pendingBytes.merge(wanted.client(), wanted.constraint().bytes(), Long::sum);
         if (!wanted.isRouted()) {
@@ -124,6 +124,7 @@ public final class Subscriptions {
             return;
         }
         Map.Entry<NeighborhoodId, String> area = areas.next();
+        table.expectArea(area.getKey(), pendingSubscription.client());
         await(pendingSubscription, areaInterest(area.getKey()), area.getValue(), now, () -> {
             if (table.resolvedArea(area.getKey()) == null) {
                 refuse(
@@ -134,7 +135,7 @@ public final class Subscriptions {
                                 Geofence.OfEntity.ofCanonical(area.getValue())
                                         .map(of -> "geofence: entity '" + of.entity() + "' is unknown or not an area")
                                         .orElse("the resolver has sent no area for the moving stage")));
-            } else if (table.constraintBytes() > MAX_BYTES) {
+            } else if (table.memory.available(sessions.userOf(pendingSubscription.client())) < 0) {
                 refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, EDGE_FULL);
             } else {
                 awaitAreas(pendingSubscription, areas, now);
@@ -147,7 +148,9 @@ public final class Subscriptions {
         return new Interest(id, HiddenTopics.ACCESS, edge);
     }
 
-    private Optional<String> exceededLimit(Subscription wanted) {
+    /** Returns the limit that the subscription would exceed; empty if its memory is reserved. */
+    private Optional<String> reserveMemory(PendingSubscription pendingSubscription) {
+        Subscription wanted = pendingSubscription.wanted;
         Subscription replaced = table.get(wanted.key());
         long more = wanted.constraint().bytes()
                 - (replaced == null ? 0 : replaced.constraint().bytes());
@@ -160,7 +163,11 @@ public final class Subscriptions {
             return Optional.of("the client's geofences and content filters would take more than "
                     + (MAX_CLIENT_BYTES >> 20) + " MiB");
         }
-        return table.constraintBytes() + more > MAX_BYTES ? Optional.of(EDGE_FULL) : Optional.empty();
+        if (!table.memory.tryAdd(sessions.userOf(wanted.client()), more)) {
+            return Optional.of(EDGE_FULL);
+        }
+        pendingSubscription.reservedBytes = more;
+        return Optional.empty();
     }
 
     /** Asks for the interest by which publications come. */
@@ -543,6 +550,7 @@ public final class Subscriptions {
         if (!pending.remove(pendingSubscription)) {
             throw new IllegalStateException("already done: " + pendingSubscription.wanted);
         }
+        table.memory.add(sessions.userOf(pendingSubscription.client()), -pendingSubscription.reservedBytes);
         long bytes = pendingSubscription.wanted.constraint().bytes();
         pendingBytes.computeIfPresent(pendingSubscription.client(), (client, all) -> all == bytes ? null : all - bytes);
     }

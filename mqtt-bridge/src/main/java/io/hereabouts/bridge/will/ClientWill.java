@@ -32,6 +32,11 @@ public record ClientWill(
         this(key, publication, delaySeconds, bytes, null);
     }
 
+    /** The user who is charged for the will; null without a security file. */
+    public @Nullable String user() {
+        return admission == null ? null : admission.getUser();
+    }
+
     public ClientWill withAdmission(@Nullable StoredAdmission ofClient) {
         return new ClientWill(key, publication, delaySeconds, bytes, ofClient);
     }

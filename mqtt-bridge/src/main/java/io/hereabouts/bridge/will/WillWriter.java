@@ -69,13 +69,16 @@ public final class WillWriter implements Wills.Publisher {
             // another process has the will now
             return;
         }
-        Publication publication = Publication.newBuilder(will.publication())
-                .setEventTime(runtime.now())
-                .build();
+        Publication publication = publishing.retainedIfItFits(
+                will.user(),
+                will.key(),
+                Publication.newBuilder(will.publication())
+                        .setEventTime(runtime.now())
+                        .build());
         int qos = publication.getQos();
-        CompletableFuture<Void> stored = publishing.write(qos, will.key(), publication);
+        CompletableFuture<Void> stored = publishing.write(will.user(), qos, will.key(), publication);
         if (qos == 1) {
-            stored = stored.exceptionallyCompose(failure -> publishing.write(2, will.key(), publication));
+            stored = stored.exceptionallyCompose(failure -> publishing.write(will.user(), 2, will.key(), publication));
         }
         EdgeLoop.watch(stored.handleAsync(
                 (ok, failure) -> {

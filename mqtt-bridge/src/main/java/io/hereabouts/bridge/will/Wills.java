@@ -2,6 +2,7 @@ package io.hereabouts.bridge.will;
 
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.SharedBudget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -54,7 +55,7 @@ public final class Wills {
     private final Consumer<String> published;
     private final Map<String, List<Entry>> byClient = new HashMap<>();
     private final Set<Entry> waiting = new LinkedHashSet<>();
-    private long bytes;
+    private final SharedBudget memory = new SharedBudget(MAX_BYTES);
     private int publishing;
 
     /** @param published is given the client of each will that Kafka has */
@@ -64,9 +65,9 @@ public final class Wills {
         this.published = published;
     }
 
-    /** Whether there is memory for one more will. */
+    /** Whether there is memory for one more will of this will's user. */
     public boolean hasCapacity(ClientWill will) {
-        return bytes + will.bytes() <= MAX_BYTES;
+        return will.bytes() <= memory.available(will.user());
     }
 
     /** A connection has resumed or begun its session: an earlier will that is not due waits for its CONNACK. */
@@ -177,7 +178,7 @@ public final class Wills {
     private Entry add(String client, ClientWill will) {
         Entry entry = new Entry(client, will);
         byClient.computeIfAbsent(client, none -> new ArrayList<>(1)).add(entry);
-        bytes += will.bytes();
+        memory.add(will.user(), will.bytes());
         return entry;
     }
 
@@ -199,7 +200,7 @@ public final class Wills {
 
     private void remove(Entry entry) {
         waiting.remove(entry);
-        bytes -= entry.will.bytes();
+        memory.add(entry.will.user(), -entry.will.bytes());
         byClient.computeIfPresent(entry.client, (client, entries) -> {
             entries.remove(entry);
             return entries.isEmpty() ? null : entries;

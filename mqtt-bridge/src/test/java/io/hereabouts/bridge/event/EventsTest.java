@@ -258,7 +258,7 @@ class EventsTest {
     }
 
     private Events events(long maxBytes) {
-        Events next = new Events(new EdgeMetrics(meters), maxBytes);
+        Events next = new Events(new EdgeMetrics(meters), maxBytes, client -> client.substring(0, 1));
         table.addListener(next);
         return next;
     }

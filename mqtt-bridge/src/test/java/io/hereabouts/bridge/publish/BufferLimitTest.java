@@ -27,7 +27,7 @@ class BufferLimitTest {
     }
 
     private CompletableFuture<Void> in(int size) {
-        return room.reserve(size, () -> {
+        return room.reserve(null, size, () -> {
             CompletableFuture<Void> write = new CompletableFuture<>();
             writes.add(write);
             return write;

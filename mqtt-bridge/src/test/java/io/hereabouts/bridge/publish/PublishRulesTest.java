@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.bridge.publish.PublishRules.Accept;
 import io.hereabouts.bridge.publish.PublishRules.Facts;
-import io.hereabouts.bridge.publish.PublishRules.Reason;
 import io.hereabouts.bridge.publish.PublishRules.Refuse;
 import io.hereabouts.model.entity.EntityId;
 import java.util.List;
@@ -19,12 +18,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class PublishRulesTest {
 
-    /** A message, whether its client may publish it, and whether Kafka is down. Nothing more can be retained. */
+    /** A message, whether its client may publish it, and whether Kafka is down. */
     private record Case(Facts facts, boolean permitted, boolean kafkaDown) {}
 
     private static PublishRules rules(boolean kafkaDown) {
-        return new PublishRules(
-                "entity", 100, id -> !id.value().equals("unknown"), facts -> false, () -> kafkaDown, Optional::empty);
+        return new PublishRules("entity", 100, id -> !id.value().equals("unknown"), () -> kafkaDown, Optional::empty);
     }
 
     private static PublishRules.Decision decide(Case c) {
@@ -33,35 +31,31 @@ class PublishRulesTest {
 
     @Test
     void shouldTakeWhatIsInOrder() {
-        assertThat(decide(new Case(new Facts("a", 1, false, 100, 0, List.of("road/1")), true, false)))
+        assertThat(decide(new Case(new Facts("a", 1, 100, 0, List.of("road/1")), true, false)))
                 .isEqualTo(new Accept(EntityId.of("road/1")));
     }
 
     @Test
     void shouldTakeWhatFitsIntoARecord() {
-        assertThat(decide(new Case(new Facts("a", 1, false, 100, 1_999_900, List.of("road/1")), true, false)))
+        assertThat(decide(new Case(new Facts("a", 1, 100, 1_999_900, List.of("road/1")), true, false)))
                 .isEqualTo(new Accept(EntityId.of("road/1")));
     }
 
     @Test
     void shouldTakeQos2WhileKafkaIsDown() {
-        assertThat(decide(new Case(new Facts("a", 2, false, 1, 0, List.of("road/1")), true, true)))
+        assertThat(decide(new Case(new Facts("a", 2, 1, 0, List.of("road/1")), true, true)))
                 .isEqualTo(new Accept(EntityId.of("road/1")));
     }
 
     @Test
     void shouldBridgeMessagesWithoutEntityUnlessTheyAreTooLargeOrKafkaIsDown() {
-        assertThat(rules(false).checkBridged(new Facts("a", 1, false, 100, 1_999_900, List.of())))
+        assertThat(rules(false).checkBridged(new Facts("a", 1, 100, 1_999_900, List.of())))
                 .isEmpty();
-        assertThat(rules(true).checkBridged(new Facts("a", 0, false, 1, 0, List.of())))
-                .isEmpty();
-        assertThat(rules(true).checkBridged(new Facts("a", 2, false, 1, 0, List.of())))
-                .isEmpty();
-        assertThat(rules(true).checkBridged(new Facts("a", 1, false, 1, 0, List.of())))
+        assertThat(rules(true).checkBridged(new Facts("a", 0, 1, 0, List.of()))).isEmpty();
+        assertThat(rules(true).checkBridged(new Facts("a", 2, 1, 0, List.of()))).isEmpty();
+        assertThat(rules(true).checkBridged(new Facts("a", 1, 1, 0, List.of())))
                 .hasValueSatisfying(refused -> assertThat(refused.code().code()).isEqualTo(0x97));
-        assertThat(rules(false).checkBridged(new Facts("a", 2, true, 1, 0, List.of())))
-                .hasValueSatisfying(refused -> assertThat(refused.reason()).isEqualTo(Reason.RETAINED_FULL));
-        assertThat(rules(false).checkBridged(new Facts("a", 0, false, 101, 0, List.of())))
+        assertThat(rules(false).checkBridged(new Facts("a", 0, 101, 0, List.of())))
                 .hasValueSatisfying(refused -> {
                     assertThat(refused.code().code()).isEqualTo(0x95);
                     assertThat(refused.text()).contains("bridge.topics");
@@ -84,22 +78,16 @@ class PublishRulesTest {
     static Stream<Arguments> refusals() {
         return Stream.of(
                 Arguments.of(
-                        new Case(new Facts("a", 1, false, 100, 1_999_901, List.of("e")), true, false),
+                        new Case(new Facts("a", 1, 100, 1_999_901, List.of("e")), true, false),
                         0x95,
                         "payload, topic and properties have 2000001 bytes"),
-                Arguments.of(new Case(new Facts("a", 2, false, 1, 0, List.of("e")), false, true), 0x87, "publish to a"),
-                Arguments.of(new Case(new Facts("a", 1, false, 1, 0, List.of("e", "f")), true, false), 0x83, "found 2"),
-                Arguments.of(new Case(new Facts("a", 1, false, 1, 0, List.of("")), true, false), 0x83, "empty"),
-                Arguments.of(
-                        new Case(new Facts("a", 1, true, 1, 0, List.of("e")), true, false),
-                        0x97,
-                        "edge.retained-bytes"),
-                Arguments.of(new Case(new Facts("a", 1, false, 101, 0, List.of("e")), true, false), 0x95, "101 bytes"),
-                Arguments.of(
-                        new Case(new Facts("a", 1, false, 1, 0, List.of("e")), false, false), 0x87, "publish to a"),
-                Arguments.of(
-                        new Case(new Facts("a", 1, false, 1, 0, List.of("unknown")), true, false), 0x83, "unknown"),
-                Arguments.of(new Case(new Facts("a", 1, false, 1, 0, List.of("e")), true, true), 0x97, "Kafka"));
+                Arguments.of(new Case(new Facts("a", 2, 1, 0, List.of("e")), false, true), 0x87, "publish to a"),
+                Arguments.of(new Case(new Facts("a", 1, 1, 0, List.of("e", "f")), true, false), 0x83, "found 2"),
+                Arguments.of(new Case(new Facts("a", 1, 1, 0, List.of("")), true, false), 0x83, "empty"),
+                Arguments.of(new Case(new Facts("a", 1, 101, 0, List.of("e")), true, false), 0x95, "101 bytes"),
+                Arguments.of(new Case(new Facts("a", 1, 1, 0, List.of("e")), false, false), 0x87, "publish to a"),
+                Arguments.of(new Case(new Facts("a", 1, 1, 0, List.of("unknown")), true, false), 0x83, "unknown"),
+                Arguments.of(new Case(new Facts("a", 1, 1, 0, List.of("e")), true, true), 0x97, "Kafka"));
     }
 
     @ParameterizedTest

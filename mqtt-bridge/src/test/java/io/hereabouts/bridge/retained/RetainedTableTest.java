@@ -9,6 +9,7 @@ import io.hereabouts.bridge.retained.RetainedTable.Change;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -55,16 +56,19 @@ class RetainedTableTest {
     }
 
     @Test
-    void shouldHaveCapacityForWhatReplacesAnotherAndNotForMore() {
-        RetainedTable small = new RetainedTable(Retained.bytes(KEY, 1_000));
-        assertThat(small.hasCapacity(KEY, 1_000)).isTrue();
-        assertThat(small.hasCapacity(KEY, 1_001)).isFalse();
-        small.reserve(1);
-        assertThat(small.hasCapacity(KEY, 1_000)).as("another is on its way").isFalse();
-        small.reserve(-1);
-        small.put(kept("a", "e", 5));
-        assertThat(small.hasCapacity(KEY, 1_000)).isTrue();
-        assertThat(small.hasCapacity(new RetainedKey("b", "e"), 1_000)).isFalse();
+    void shouldChargeOnlyTheGrowthOfAPublicationThatReplacesOneOfTheSameUserOrOfNone() throws Exception {
+        byte[] framed = kept("a", "e", 5).framed();
+        table.put(kept("a", "e", 5));
+        assertThat(table.growth("alice", KEY, framed.length + 1)).isOne();
+
+        var record = RetainedRecord.record(framed);
+        record.headers().add("user", "alice".getBytes(StandardCharsets.UTF_8));
+        table.put(Retained.of(KEY, RetainedRecord.at(6), record));
+        assertThat(table.growth("alice", KEY, framed.length)).isZero();
+        assertThat(table.growth("bob", KEY, framed.length)).isEqualTo(table.bytes());
+
+        table.clear(KEY, RetainedRecord.at(7));
+        assertThat(table.memory().available("alice")).isEqualTo(table.memory().available("bob"));
     }
 
     @Test

@@ -12,7 +12,8 @@ class SubscriptionTableTest {
 
     @Test
     void shouldNotTakeDeliveriesOfOneForThoseOfAnother() {
-        SubscriptionTable table = new SubscriptionTable(new ClientLocations(Optional.empty()), subscription -> 1);
+        SubscriptionTable table =
+                new SubscriptionTable(new ClientLocations(Optional.empty()), subscription -> 1, client -> null);
         table.put(wanted("c", "a/#", "id", "a"));
         assertThat(table.isAmbiguous(wanted("d", "b", "x", "a"))).isFalse();
         assertThat(table.isAmbiguous(wanted("d", "b", "x", "b"))).isTrue();

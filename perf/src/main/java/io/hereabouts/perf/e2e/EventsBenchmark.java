@@ -113,7 +113,7 @@ final class EventsBenchmark extends Benchmark {
 
     /** In this process, with the vehicle's id, and the pages that a persistent session keeps. */
     private static double heapPerVehicle() {
-        Events events = new Events(new EdgeMetrics(new SimpleMeterRegistry()), Events.MAX_BYTES);
+        Events events = new Events(new EdgeMetrics(new SimpleMeterRegistry()), Events.MAX_BYTES, client -> null);
         Constraint constraint = Constraint.of(
                 null, Region.EARTH.id(), "", fence(0), null, new Detection(Set.of(Event.ENTER, Event.EXIT), 0, 0));
         Subscription subscription = new Subscription(
