@@ -136,9 +136,7 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         }
         Yaml within = grant.mapping("within").orElse(null);
         if (within == null) {
-            return grant.has("within")
-                    ? new SubscribeScope.Some(List.of(), List.of())
-                    : new SubscribeScope.Everywhere();
+            return new SubscribeScope.Everywhere();
         }
         List<NeighborhoodDescriptor> neighborhoods = neighborhoodsOf(within, named);
         List<Category> categories = within.allParsed("categories", Category::of);

@@ -38,7 +38,8 @@ record Subject(String name, List<Integer> types) {
                             SchemaIds.QUEUE_PAGE,
                             SchemaIds.TRACK_PAGE,
                             SchemaIds.EDGE_CHECKPOINT,
-                            SchemaIds.UPLOAD_WATERMARK),
+                            SchemaIds.UPLOAD_WATERMARK,
+                            SchemaIds.STORED_ADMISSION),
             "edges", List.of(SchemaIds.EDGE_LEASE, SchemaIds.EDGE_REMOVAL),
             "entities", List.of(SchemaIds.ENTITY),
             "generations", List.of(SchemaIds.PARTITION_EXPANSION_STATE));
