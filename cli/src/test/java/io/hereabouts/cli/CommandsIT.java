@@ -57,6 +57,7 @@ class CommandsIT {
             anonymous: {roles: [anybody]}
             roles:
               anybody:
+                permissions: [read-world]
                 publish: [{topics: 'a/#', about: anything}]
                 subscribe: [{topics: 'a/#', geofences: true}]
               owner:

@@ -263,7 +263,7 @@ class RefusalsIT {
                         .publish(bridged.extend().retain(true).build()))
                 .getMqttMessage();
         assertThat(without.getReasonCode().getCode()).as("without entity").isEqualTo(0x97);
-        assertThat(without.getReasonString().orElseThrow().toString()).contains("bridge.topics");
+        assertThat(without.getReasonString().orElseThrow().toString()).contains("edge.retained-bytes");
         client.close();
     }
 

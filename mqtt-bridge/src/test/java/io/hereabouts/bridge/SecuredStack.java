@@ -5,6 +5,7 @@ import com.hivemq.client.mqtt.MqttWebSocketConfig;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import com.password4j.BcryptFunction;
 import com.password4j.Password;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.config.Listeners.Store;
 import io.hereabouts.bridge.config.SecuritySettings;
@@ -130,6 +131,11 @@ final class SecuredStack implements AutoCloseable {
     /** One more edge with the same security file. */
     Edge another(String name) {
         return stack.edge(name, b -> b.security(security()));
+    }
+
+    /** The same with other settings. */
+    Edge another(String name, UnaryOperator<EdgeConfig.Builder> settings) {
+        return stack.edge(name, b -> settings.apply(b.security(security())));
     }
 
     /** The same, which refuses entities that the world does not have. */

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OutboxTest {
 
@@ -278,6 +279,30 @@ class OutboxTest {
             edge.log.answer();
         }
         assertThat(link.take()).hasSize(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldLeaveMemoryToOtherUsersWhenManyClientsOfOneUserReadNothing(int qos) {
+        configure(config -> config.bufferBytes(qos == 0 ? 200L * LARGE : 40_000));
+        for (int i = 0; i < 10; i++) {
+            offerUnread("greedy", "greedy-" + i, qos, 150);
+        }
+        long dropped = edge.dropped(DropReason.CLIENT_QUEUE_FULL);
+        assertThat(dropped).isPositive();
+
+        offerUnread("other", "other", qos, 15);
+
+        assertThat(edge.dropped(DropReason.CLIENT_QUEUE_FULL)).isEqualTo(dropped);
+    }
+
+    private void offerUnread(String user, String client, int qos, int count) {
+        edge.sessions.setUser(client, user);
+        edge.open(client).connected(new RecordingLink(1), null, 0);
+        Routed routed = edge.log.append(OutboxFixture.EDGE, 0, publication("m", qos, qos == 0 ? LARGE : 0));
+        for (int i = 0; i < count; i++) {
+            edge.outboxes().offer(recipient(client, qos), routed.ref(), routed.message(), 0);
+        }
     }
 
     @Test

@@ -257,6 +257,22 @@ class EventsTest {
                 .startsWith(reason);
     }
 
+    @Test
+    void shouldForgetTheThingsOfTheUserWhoHasMostEvenIfItsSessionsAreSmall() {
+        events = events(200_000);
+        Subscription own = fence("a", 0, 100, "enter,exit");
+        IntStream.range(0, 100).forEach(i -> fix("bus" + i, at(0, 0), 0, 0));
+        for (int i = 0; i < 200; i++) {
+            table.put(new Subscription("greedy" + i, own.topicFilter(), own.share(), own.constraint(), own.options()));
+        }
+
+        IntStream.range(0, 20).forEach(i -> fix("tram" + i, at(0, 0), 0, 0));
+
+        assertThat(events.bytes()).isBetween(180_000L, 200_000L);
+        assertThat(fix("bus0", at(500, 0), 0, 1)).containsExactly("exit a");
+    }
+
+    /** The user of a client is the first letter of its id. */
     private Events events(long maxBytes) {
         Events next = new Events(new EdgeMetrics(meters), maxBytes, client -> client.substring(0, 1));
         table.addListener(next);

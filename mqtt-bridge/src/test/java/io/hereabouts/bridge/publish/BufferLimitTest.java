@@ -26,6 +26,17 @@ class BufferLimitTest {
         assertThat(in(40)).isNotDone();
     }
 
+    @Test
+    void shouldLeaveCapacityToOtherUsers() {
+        for (int i = 0; i < 10; i++) {
+            writes.add(room.reserve("flooder", 10, CompletableFuture::new));
+        }
+        assertThat(writes)
+                .filteredOn(CompletableFuture::isCompletedExceptionally)
+                .hasSize(2);
+        assertThat(room.reserve("other", 10, CompletableFuture::new)).isNotDone();
+    }
+
     private CompletableFuture<Void> in(int size) {
         return room.reserve(null, size, () -> {
             CompletableFuture<Void> write = new CompletableFuture<>();

@@ -3,10 +3,12 @@ package io.hereabouts.bridge.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.hereabouts.bridge.config.SecuritySettings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +16,10 @@ import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +65,47 @@ class AccessControlTest {
             write("latter.json", latter);
             await().untilAsserted(() ->
                     assertThat(outcome(access, latter)).isInstanceOf(AuthenticationResult.Admitted.class));
+        }
+    }
+
+    @Test
+    void shouldRevokeATokenWhoseKeyIsNoLongerAtTheUrl() throws IOException {
+        var issuer = new AtomicReference<>(new Tokens("former"));
+        HttpServer server = HttpServer.create(new InetSocketAddress("localhost", 0), 0);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody()
+                        .write(Objects.requireNonNull(issuer.get()).keySet().getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        server.start();
+        Tokens former = Objects.requireNonNull(issuer.get());
+        Path file = write("keys", former);
+        Files.writeString(
+                file,
+                Files.readString(file)
+                        .replace(
+                                "jwks-file: keys",
+                                "jwks-url: 'http://localhost:"
+                                        + server.getAddress().getPort() + "/'"));
+        try (AccessControl access = AccessControl.open(
+                new SecuritySettings(file, Duration.ofMillis(10), false),
+                new DescriptorParser(DescriptorLimits.DEFAULT),
+                Clock.systemUTC(),
+                reload -> {})) {
+            Admission admission = ((AuthenticationResult.Admitted) outcome(access, former)).admission();
+            var afterChange = new CompletableFuture<Optional<Acl>>();
+            access.onChange(() -> afterChange.complete(access.reauthorize(admission)));
+
+            // an unknown key id makes the edge fetch the keys before its cache expires
+            Tokens latter = new Tokens("latter");
+            issuer.set(latter);
+            assertThat(outcome(access, latter)).isInstanceOf(AuthenticationResult.Admitted.class);
+
+            assertThat(afterChange).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(Optional.empty());
+        } finally {
+            server.stop(0);
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import io.hereabouts.bridge.security.AuthenticationResult.Admitted;
@@ -246,5 +247,26 @@ class AuthenticationTest {
         Policy next = parse(file);
         assertThat(Authentication.authorize(next, admission))
                 .contains(next.acl(admission.identity(), java.util.Set.of("guest")));
+    }
+
+    @Test
+    void shouldRevokeAStoredTokenOnlyWhenItsKeyOrItsSettingsAreGone() throws Exception {
+        Admission live = admitted(token(ISSUER.token("carol", NOW.plusSeconds(60), "driver")));
+        Acl acl = Authentication.authorize(policy, live).orElseThrow();
+        Admission stored = Admission.of("c", live.toRecord(acl));
+        assertThat(Authentication.authorize(parse(file.replace("audience: ", "audience: other-")), stored))
+                .isEmpty();
+        assertThat(Authentication.authorize(parse(file.replace("ES256", "ES384")), stored))
+                .isEmpty();
+
+        Tokens sameKeyId = new Tokens();
+        Files.writeString(folder.resolve("keys.json"), new JWKSet(List.of(sameKeyId.key, ISSUER.key)).toString(true));
+        policy = parse(file);
+        assertThat(Authentication.authorize(policy, stored)).contains(acl);
+        assertThat(admitted(token(ISSUER.token("carol", NOW.plusSeconds(60), "driver"))))
+                .isEqualTo(live);
+
+        Files.writeString(folder.resolve("keys.json"), sameKeyId.keySet());
+        assertThat(Authentication.authorize(parse(file), stored)).isEmpty();
     }
 }

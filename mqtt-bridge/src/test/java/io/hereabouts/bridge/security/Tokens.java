@@ -24,8 +24,12 @@ public final class Tokens {
     final ECKey key;
 
     public Tokens() {
+        this("k1");
+    }
+
+    Tokens(String keyId) {
         try {
-            key = new ECKeyGenerator(Curve.P_256).keyID("k1").generate();
+            key = new ECKeyGenerator(Curve.P_256).keyID(keyId).generate();
         } catch (JOSEException e) {
             throw new IllegalStateException(e);
         }
@@ -52,16 +56,20 @@ public final class Tokens {
 
     String signed(JWTClaimsSet claims) {
         try {
-            return signed(JWSAlgorithm.ES256, new ECDSASigner(key), claims);
+            return signed(key.getKeyID(), JWSAlgorithm.ES256, new ECDSASigner(key), claims);
         } catch (JOSEException e) {
             throw new IllegalStateException(e);
         }
     }
 
     static String signed(JWSAlgorithm algorithm, JWSSigner signer, JWTClaimsSet claims) {
+        return signed("k1", algorithm, signer, claims);
+    }
+
+    private static String signed(String keyId, JWSAlgorithm algorithm, JWSSigner signer, JWTClaimsSet claims) {
         try {
             SignedJWT token =
-                    new SignedJWT(new JWSHeader.Builder(algorithm).keyID("k1").build(), claims);
+                    new SignedJWT(new JWSHeader.Builder(algorithm).keyID(keyId).build(), claims);
             token.sign(signer);
             return token.serialize();
         } catch (JOSEException e) {

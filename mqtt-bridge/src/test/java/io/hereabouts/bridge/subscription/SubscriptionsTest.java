@@ -5,13 +5,20 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.shared;
 import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionsTest {
@@ -359,5 +366,48 @@ class SubscriptionsTest {
         subscriptions.commit(begin(plain("c", "$SYS/#"), 0));
         assertThat(subscriptions.removeClient("c")).containsExactly(plain("c", "$SYS/#"));
         assertThat(log).containsExactly("ready c");
+    }
+
+    @Test
+    void shouldLeaveMemoryForContentFiltersToOtherUsers() {
+        Constraint large = Constraint.of(
+                null,
+                NeighborhoodId.EVERYWHERE,
+                "",
+                null,
+                ContentFilter.compile("topic == '" + "x".repeat(2_000) + "'"),
+                null);
+        activate(plain("first", "a"), 1);
+        for (int i = 0; i < 1_400; i++) {
+            sessions.setUser("c" + i, "greedy");
+            PendingSubscription begun = begin(plain("c" + i, "a").with(large), 0);
+            // pending subscriptions count, too
+            if (i % 2 == 0) {
+                subscriptions.commit(begun);
+            }
+        }
+        assertThat(log).last().asString().startsWith("refused c1399 97");
+
+        sessions.setUser("other", "other");
+        begin(plain("other", "a").with(large), 0);
+        assertThat(log).last().isEqualTo("ready other");
+
+        IntStream.range(0, 1_400).forEach(i -> subscriptions.removeClient("c" + i));
+        assertThat(subscriptions.table().constraintBytes()).isEqualTo(large.bytes());
+    }
+
+    @Test
+    void shouldChargeTheAreaOfAnEntityToTheUserWhoAskedFirst() {
+        var entity = (Geofence.OfEntity) GeofenceCodec.read("ENTITY (zone/1)");
+        for (String user : List.of("first", "second")) {
+            sessions.setUser(user, user);
+            begin(plain(user, "a").with(Constraint.of(null, Region.EARTH.id(), "", entity, null, null)), 0);
+        }
+        SubscriptionTable table = subscriptions.table();
+
+        table.changed(entity.id(), (Area) GeofenceCodec.read("POLYGON ((0 0, 1 0, 1 1, 0 0))"));
+        assertThat(table.memory.available("first")).isLessThan(table.memory.available("second"));
+        table.retainAreas(id -> false);
+        assertThat(table.memory.available("first")).isEqualTo(table.memory.available("second"));
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.schemas.avro.AdmissionMethod;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,5 +147,24 @@ class WillsTest {
 
         assertThat(wills.of("c")).isEmpty();
         assertThat(published).isEmpty();
+    }
+
+    @Test
+    void shouldLeaveMemoryToTheWillsOfOtherUsers() {
+        for (int i = 0; wills.hasCapacity(willOf("greedy")); i++) {
+            wills.connected("c" + i, willOf("greedy"), 0);
+        }
+        assertThat(wills.hasCapacity(willOf("other"))).isTrue();
+        wills.disconnected("c0");
+        assertThat(wills.hasCapacity(willOf("greedy"))).isTrue();
+    }
+
+    private static ClientWill willOf(String user) {
+        return new ClientWill(
+                "x",
+                ScriptedLog.publication("w", 1, 0),
+                0,
+                1 << 20,
+                new StoredAdmission(user, AdmissionMethod.CERTIFICATE, "", List.of(), ""));
     }
 }

@@ -1,0 +1,329 @@
+package io.hereabouts.bridge;
+
+import static io.hereabouts.testkit.mqtt.MqttPackets.message;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
+import io.hereabouts.bridge.config.Listeners;
+import io.hereabouts.bridge.filter.ContentFilter;
+import io.hereabouts.bridge.security.Tokens;
+import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests what a user can take from other users, learn about the world model, and keep after a revocation. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class UserIsolationIT {
+
+    private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
+    private static final String OWN_CHAT = "- {topics: 'chat/${username}'}";
+    private static final String MORE_ROLES =
+            """
+              reader: {subscribe: [{topics: '#', geofences: true}]}
+              surveyor: {permissions: [read-world]}
+              relay: {relays: true}
+              plain: {subscribe: [{topics: '#', within: plain}]}
+              billing: {subscribe: [{topics: trips/#, groups: [billing, 'of-${username}']}]}
+            """;
+
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private SecuredStack secured;
+    private String file;
+
+    @BeforeAll
+    void start(@TempDir Path directory) {
+        secured = new SecuredStack(directory);
+        file = secured.text() + MORE_ROLES;
+    }
+
+    @BeforeEach
+    void restoreTheFile() {
+        reload(file);
+    }
+
+    @AfterEach
+    void closeClientsAndEdges() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.remove(opened.size() - 1).close();
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        secured.close();
+    }
+
+    @Test
+    void shouldLeaveRetainedMemoryToOtherUsersOnEveryEdge() {
+        MqttTestClient alice = client(secured.edge, "filler", "alice").connect();
+        MqttTestClient testator = connectWithWill(
+                client(secured.edge, "testator", "alice"),
+                retained("alice", "will").extend().payload(new byte[60_000]).build(),
+                0);
+        List<Ack> answers = IntStream.range(0, 67)
+                .mapToObj(i -> alice.publishAsync(retained("alice", "m" + i)).join())
+                .toList();
+        assertThat(answers).filteredOn(Ack.SUCCESS::equals).hasSizeBetween(50, 60);
+        assertThat(answers.get(66).reason()).contains("the user's share of edge.retained-bytes");
+
+        Edge later = open(secured.another("later"));
+        MqttTestClient bob = client(later, "modest", "bob").connect();
+        assertThat(bob.publishAsync(retained("bob", "m")).join()).isEqualTo(Ack.SUCCESS);
+        MqttTestClient again = client(later, "f", "alice").connect();
+        assertThat(again.publishAsync(retained("alice", "more")).join().code()).isEqualTo(0x97);
+        assertThat(again.publishAsync(retained("alice", "m0")).join()).isEqualTo(Ack.SUCCESS);
+        MqttTestClient reader = withRoles("late-reader", "reader").connect();
+        reader.subscribe("traffic/bob/m", QOS_1);
+        await().until(() -> reader.received().size() == 1);
+
+        double refused = secured.refused("publish", "retained_full");
+        loseConnection(testator);
+        await("the will is not retained").until(() -> secured.refused("publish", "retained_full") > refused);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldLeaveConnectionsToOtherUsers() {
+        Edge small = open(secured.another(
+                "small",
+                edge -> edge.listen(new Listeners(
+                        "localhost", Map.of(MqttListener.TCP, 0), "/mqtt", Optional.empty(), 15, false))));
+        List<Integer> codes = IntStream.range(0, 15)
+                .mapToObj(i -> client(small, "many-" + i, "alice").tryConnect())
+                .toList();
+        assertThat(codes).endsWith(0, 0x97, 0x97, 0x97);
+        assertThat(client(small, "many-0", "alice").tryConnect())
+                .as("a reconnect")
+                .isZero();
+
+        MqttTestClient bob = client(small, "one", "bob").connect();
+        bob.subscribe("chat/bob", QOS_1);
+        bob.publish("chat/bob", QOS_1, "served");
+        await().until(() -> bob.payloads().contains("served"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reader, false", "reader surveyor, true", "watcher, true"})
+    void shouldCountEntitiesOnlyWithReadWorldOrForANamedNeighborhood(String roles, boolean counts) {
+        MqttTestClient client = withRoles("counter", roles.split(" ")).connect();
+        Mqtt5SubAck suback = client.subscribe("traffic/x", QOS_1, "neighborhood", SecuredStack.ZONE);
+        client.subscribe("$hereabouts/neighborhoods/#", QOS_1);
+
+        assertThat(suback.getUserProperties().asList()).hasSize(counts ? 1 : 0);
+        await().until(() -> !client.received().isEmpty());
+        assertThat(client.payloads())
+                .allMatch(status -> status.contains("resolved") && status.contains("entities") == counts);
+    }
+
+    @Test
+    void shouldGiveTheResolversReasonsOnlyWithReadWorld() {
+        String probe = EdgeStack.descriptor("zone/probe");
+        secured.pipeline.refusals.put(
+                EdgeStack.neighborhood(probe), new ScriptedPipeline.Refusal(0x97, "has 1234567 entities"));
+        MqttTestClient reader = withRoles("prober", "reader", "watcher").connect();
+        MqttTestClient surveyor = withRoles("surveyor", "reader", "surveyor").connect();
+
+        assertThat(subscribe(surveyor, "t", "neighborhood", probe).reason()).contains("1234567");
+        assertThat(subscribe(reader, "t", "neighborhood", probe).reason())
+                .contains("read-world")
+                .doesNotContain("1234567");
+        assertThat(subscribe(surveyor, "t", "geofence", "ENTITY (road/1)").reason())
+                .contains("not an area");
+        assertThat(subscribe(reader, "t", "geofence", "ENTITY (road/1)").reason())
+                .contains("read-world")
+                .doesNotContain("area");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"relay reader, 0x87", "relay reader surveyor, 0", "relay watcher, 0"})
+    void shouldGiveMembersOnlyToAFieldEdgeThatMayInspectTheNeighborhood(String roles, int code) {
+        MqttTestClient relay = withRoles("$field/ship", roles.split(" ")).connect();
+        assertThat(subscribe(relay, "$hereabouts/access", "neighborhood", SecuredStack.ZONE)
+                        .code())
+                .isEqualTo(code);
+    }
+
+    @Test
+    void shouldGrantOnlyPlainSubscriptions() {
+        MqttTestClient client = withRoles("plain", "plain").connect();
+        assertThat(subscribe(client, "t")).isEqualTo(Ack.SUCCESS);
+        assertThat(subscribe(client, "t", "neighborhood", SecuredStack.ZONE).code())
+                .isEqualTo(0x87);
+        assertThat(subscribe(client, "t", "geofence", "AROUND (5)").code()).isEqualTo(0x87);
+    }
+
+    @Test
+    void shouldKeepOtherReadersOutOfAReservedGroup() {
+        MqttTestClient member = withRoles("member", "billing").connect();
+        MqttTestClient thief = withRoles("thief", "reader").connect();
+        String digest = Constraint.of(
+                        null, NeighborhoodId.EVERYWHERE, "", null, ContentFilter.compile("topic != ''"), null)
+                .digest();
+        for (String name : List.of("billing", "of-member", "billing~" + digest)) {
+            assertThat(subscribe(member, "$share/" + name + "/trips/#")).isEqualTo(Ack.SUCCESS);
+            assertThat(subscribe(thief, "$share/" + name + "/trips/#").code())
+                    .as(name)
+                    .isEqualTo(0x87);
+        }
+        assertThat(subscribe(member, "$share/of-another/trips/#").code()).isEqualTo(0x87);
+
+        member.subscribe("$share/open/trips/#", QOS_1);
+        thief.subscribe("$share/open/trips/#", QOS_1);
+        reload(file.replace("[billing,", "[billing, open,"));
+        assertThat(thief.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
+        client(secured.edge, "taxi", "root").connect().publish("trips/1", QOS_1, "fare");
+        await("one copy for each group").until(() -> member.received().size() == 4);
+    }
+
+    @Test
+    void shouldPublishOnlyTheWillsThatAreStillGrantedAndEndRevokedOfflineSessions() {
+        MqttTestClient reader = willReader();
+        double revoked = revokedWills();
+        connectWithWill(client(secured.edge, "online", "alice"), message("chat/alice", QOS_1, "online"), 0);
+        loseConnection(connectWithWill(
+                client(secured.edge, "delayed", "alice"), message("chat/alice", QOS_1, "delayed"), 600));
+        loseConnection(connectWithWill(client(secured.edge, "removed", "bob"), willAbout("bob"), 600));
+        loseConnection(connectWithWill(client(secured.edge, "granted", "alice"), willAbout("alice"), 600));
+
+        reload(file.replace(OWN_CHAT, "").replace("  bob:", "  robert:"));
+
+        await().until(() -> revokedWills() == revoked + 2 && reader.payloads().contains("alice"));
+        assertThat(reader.payloads()).containsExactly("alice");
+        await("the client id is free")
+                .until(() -> client(secured.edge, "removed", "root").tryConnect() == 0);
+    }
+
+    @Test
+    void shouldPublishADelayedPlainWillThatIsStillGranted() {
+        MqttTestClient reader = willReader();
+        loseConnection(
+                connectWithWill(client(secured.edge, "short", "alice"), message("chat/alice", QOS_1, "gone"), 1));
+        await().untilAsserted(() -> assertThat(reader.payloads()).containsExactly("gone"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldAuthorizeWillsOnTheEdgeThatAdoptsThem() {
+        MqttTestClient reader = willReader();
+        double revoked = revokedWills();
+        try (Edge first = secured.another("first")) {
+            for (String user : List.of("alice", "bob")) {
+                loseConnection(connectWithWill(client(first, "adopted-" + user, user), willAbout(user), 8));
+            }
+        }
+        reload(file.replace("  bob:", "  robert:"));
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> revokedWills() > revoked && !reader.received().isEmpty());
+        assertThat(reader.payloads()).containsExactly("alice");
+    }
+
+    @Test
+    void shouldDisconnectAClientWhoseKeyIsRemovedAndKeepItsSession() throws IOException {
+        MqttTestClient client = withRoles("rotated", "reader").startSession(600);
+        Tokens next = new Tokens();
+        Files.writeString(secured.directory.resolve("next.json"), next.keySet());
+
+        reload(file.replace("keys.json", "next.json"));
+
+        assertThat(client.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x87);
+        String token = next.token("rotated", Instant.now().plusSeconds(600), "reader");
+        assertThat(open(secured.client("rotated", null, token)).resumeSession(0))
+                .isTrue();
+    }
+
+    private void reload(String text) {
+        double before = secured.stack.count("hereabouts.edge.security.reloads", "outcome", "applied");
+        secured.replace(text + "# " + before);
+        await().until(() -> secured.stack.count("hereabouts.edge.security.reloads", "outcome", "applied") > before);
+    }
+
+    private double revokedWills() {
+        return secured.stack.count("hereabouts.edge.wills", "outcome", "revoked");
+    }
+
+    private <T extends AutoCloseable> T open(T resource) {
+        opened.add(resource);
+        return resource;
+    }
+
+    private MqttTestClient client(Edge edge, String id, String user) {
+        return open(secured.client(edge, id, user));
+    }
+
+    /** A client with a token, whose user name is its client id. */
+    private MqttTestClient withRoles(String id, String... roles) {
+        return open(
+                secured.client(id, null, secured.issuer.token(id, Instant.now().plusSeconds(600), roles)));
+    }
+
+    private MqttTestClient willReader() {
+        MqttTestClient reader = withRoles("will-reader", "reader").connect();
+        reader.subscribe("chat/+", QOS_1);
+        reader.subscribe("traffic/+/gone", QOS_1);
+        return reader;
+    }
+
+    private static Ack subscribe(MqttTestClient client, String filter, String... properties) {
+        return client.async()
+                .subscribe(MqttPackets.subscription(filter, QOS_1, properties))
+                .thenApply(suback -> Ack.SUCCESS)
+                .exceptionally(Ack::of)
+                .join();
+    }
+
+    private static Mqtt5Publish retained(String user, String name) {
+        return message("traffic/" + user + "/" + name, QOS_1, "x".repeat(1_000_000), "entity", "vehicle/" + user)
+                .extend()
+                .retain(true)
+                .build();
+    }
+
+    private static Mqtt5Publish willAbout(String user) {
+        return message("traffic/" + user + "/gone", QOS_1, user, "entity", "vehicle/" + user);
+    }
+
+    private static MqttTestClient connectWithWill(MqttTestClient client, Mqtt5Publish will, long delaySeconds) {
+        client.blocking()
+                .connectWith()
+                .sessionExpiryInterval(600)
+                .willPublish(
+                        will.asWill().extendAsWill().delayInterval(delaySeconds).build())
+                .send();
+        return client;
+    }
+
+    private static void loseConnection(MqttTestClient client) {
+        client.blocking()
+                .disconnectWith()
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                .send();
+    }
+}
