@@ -119,8 +119,8 @@ public final class Publishing {
     }
 
     /**
-     * Refuses a publication with RETAIN for which the user has no memory left. A publication that clears a retained one,
-     * or replaces one of the same user that is at least as large, is never refused.
+     * Refuses a publication with RETAIN for which the user has no memory left. A publication that clears a retained
+     * one, or replaces one of the same user that is at least as large, is never refused.
      *
      * @param user null without a security file
      */
@@ -137,8 +137,8 @@ public final class Publishing {
     }
 
     /**
-     * Removes the RETAIN flag, and counts that, if {@link #checkRetained} refuses the publication. For wills and uploads:
-     * their publishers cannot be refused any more, so they are at least delivered.
+     * Removes the RETAIN flag, and counts that, if {@link #checkRetained} refuses the publication. For wills and
+     * uploads: their publishers cannot be refused any more, so they are at least delivered.
      */
     public Publication retainedIfItFits(@Nullable String user, String key, Publication publication) {
         if (checkRetained(user, key, publication).isEmpty()) {

@@ -154,9 +154,9 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Whether a client may learn what the world model says about a neighborhood: its size, its members, and why it cannot
-     * be resolved. That needs {@code read-world} or a subscribe grant that names the neighborhood, because the sizes of
-     * invented neighborhoods reveal where entities are.
+     * Whether a client may learn what the world model says about a neighborhood: its size, its members, and why it
+     * cannot be resolved. That needs {@code read-world} or a subscribe grant that names the neighborhood, because the
+     * sizes of invented neighborhoods reveal where entities are.
      */
     public boolean mayInspect(Admission admission, NeighborhoodId neighborhood) {
         return file.content().mayInspect(admission, neighborhood);

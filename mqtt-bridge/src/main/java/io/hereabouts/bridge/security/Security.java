@@ -132,8 +132,8 @@ public final class Security {
     }
 
     /**
-     * Whether a will may be published now: its client would still be admitted, and may still publish it. A will that was
-     * stored without an admission is published, because nothing says whose it is.
+     * Whether a will may be published now: its client would still be admitted, and may still publish it. A will that
+     * was stored without an admission is published, because nothing says whose it is.
      */
     public boolean mayPublishWill(ClientWill will) {
         StoredAdmission stored = will.admission();

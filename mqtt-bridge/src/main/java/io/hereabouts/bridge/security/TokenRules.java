@@ -132,8 +132,8 @@ final class TokenRules {
     }
 
     /**
-     * Whether a token that was accepted earlier, perhaps by another edge, still meets the settings and has its key among
-     * the issuer's. Never blocks. While the keys have never been available, no key counts as removed.
+     * Whether a token that was accepted earlier, perhaps by another edge, still meets the settings and has its key
+     * among the issuer's. Never blocks. While the keys have never been available, no key counts as removed.
      */
     boolean accepts(String fingerprint) {
         Set<String> known = knownKeys;
