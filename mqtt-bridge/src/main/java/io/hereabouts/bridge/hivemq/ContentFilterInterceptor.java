@@ -93,7 +93,7 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
      * there. For the edge's thread.
      */
     CompletionStage<Void> update(SubscriptionTable table) {
-        if (!installed.get() && table.constraintBytes(client) == 0) {
+        if (!installed.get() && !table.anyOf(client, each -> each.constraint().contentFilter() != null)) {
             return CompletableFuture.completedStage(null);
         }
         List<Subscription> before = served;

@@ -92,7 +92,7 @@ final class SubscribeRules {
         }
         ConstraintParser.Result constraint = UserPropertySpelling.check(packet.getUserProperties(), names)
                 .<ConstraintParser.Result>map(text -> new ConstraintParser.Invalid("misspelled_property", text))
-                .orElseGet(() -> parse(packet.getUserProperties()));
+                .orElseGet(() -> parse(packet));
         for (com.hivemq.extension.sdk.api.packets.subscribe.Subscription f : filters) {
             Subscription.Options options = new Subscription.Options(
                     f.getQos().getQosNumber(),
@@ -105,12 +105,22 @@ final class SubscribeRules {
         return decisions;
     }
 
-    private ConstraintParser.Result parse(UserProperties properties) {
+    /** Parses the user properties, but nothing costly unless the client has a grant for one of the topic filters. */
+    private ConstraintParser.Result parse(SubscribePacket packet) {
+        UserProperties properties = packet.getUserProperties();
         int characters = Stream.of(names.neighborhood(), names.geofence(), names.contentFilter())
                 .mapToInt(name -> properties.getFirst(name).orElse("").length())
                 .sum();
         if (characters == 0) {
             return constraints.parse(properties::getAllForName);
+        }
+        boolean hasGeofence = properties.getFirst(names.geofence()).isPresent();
+        List<String> filters = packet.getSubscriptions().stream().map(each -> each.getTopicFilter()).toList();
+        if (filters.stream().noneMatch(filter -> hasGrantOn(filter, hasGeofence))) {
+            return new ConstraintParser.Invalid(
+                    "not_authorized",
+                    ReasonCode.NOT_AUTHORIZED,
+                    "not authorized to subscribe to " + filters.get(0) + (hasGeofence ? " with a geofence" : ""));
         }
         quota.earn(NANOS_PER_SUBSCRIBE + NANOS_PER_CHARACTER * characters);
         if (!quota.tryStart(0)) {
@@ -122,6 +132,13 @@ final class SubscribeRules {
         ConstraintParser.Result result = constraints.parse(properties::getAllForName);
         quota.stop();
         return result;
+    }
+
+    private boolean hasGrantOn(String filter, boolean hasGeofence) {
+        return connection
+                .acl()
+                .map(acl -> acl.hasSubscribeGrantOn(SubscribedFilter.parse(filter).topicFilter(), hasGeofence))
+                .orElse(true);
     }
 
     private Decision decide(String filter, Subscription.Options options, ConstraintParser.Result constraint) {
@@ -159,7 +176,8 @@ final class SubscribeRules {
                     filter + ": topics below " + HiddenTopics.ROOT + " are internal, but for those below "
                             + HiddenTopics.STATUS + " without $share");
         }
-        if (constraint instanceof ConstraintParser.Invalid invalid) {
+        // A subscription to status topics needs no grant.
+        if (constraint instanceof ConstraintParser.Invalid invalid && !(status && invalid.code() == ReasonCode.NOT_AUTHORIZED)) {
             return new Refuse(invalid.reason(), invalid.code(), invalid.text());
         }
         int levels = inner.levels();

@@ -87,15 +87,21 @@ public final class Acl {
      */
     public boolean maySubscribe(
             TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence) {
+        return subscribeGrants(topicFilter, geofence)
+                .anyMatch(grant -> grant.within().covers(neighborhood)
+                        && (grant.geofences() || !grant.isOwnMovingStage(neighborhood)));
+    }
+
+    /** Whether {@link #maySubscribe} can be true for some neighborhood. It is asked before a SUBSCRIBE is parsed. */
+    public boolean hasSubscribeGrantOn(TopicFilter topicFilter, boolean geofence) {
+        return subscribeGrants(topicFilter, geofence).findAny().isPresent();
+    }
+
+    private Stream<Subscribe> subscribeGrants(TopicFilter topicFilter, boolean geofence) {
         boolean membersOnly = relays && topicFilter.equals(HiddenTopics.ACCESS);
-        for (Subscribe grant : subscribing) {
-            if ((membersOnly || grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)))
-                    && grant.within().covers(neighborhood)
-                    && (grant.geofences() || !(geofence || grant.isOwnMovingStage(neighborhood)))) {
-                return true;
-            }
-        }
-        return false;
+        return subscribing.stream()
+                .filter(grant -> grant.geofences() || !geofence)
+                .filter(grant -> membersOnly || grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)));
     }
 
     /**

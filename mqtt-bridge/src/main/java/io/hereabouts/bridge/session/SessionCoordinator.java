@@ -194,13 +194,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         }
         ClientConnection connection = own.session.connection;
         if (endsSession) {
-            if (connection != null) {
-                connection.takenOver(ReasonCode.ADMINISTRATIVE_ACTION, reason, false);
-                close(connection, false, 0);
-            }
-            states.end(own);
-            broker.endSession(client, false)
-                    .thenAccept(messages -> edge.metrics().dropped(DropReason.SESSION_ENDED, 1, messages));
+            endSession(own, connection, ReasonCode.ADMINISTRATIVE_ACTION, reason);
             advance(client);
         } else if (connection != null) {
             connection.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, reason);
@@ -331,15 +325,22 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         if (own == null || own.session == null) {
             return;
         }
-        Session session = own.session;
         LOG.warn("Aborted the session of client {}: {}", own.client, why.reason());
         edge.metrics().refused("connection", why.tag());
-        if (session.connection != null) {
-            connects.remove(own.client);
-            session.connection.disconnect(why.code(), why.reason());
-            states.detach(own, session, false, 0);
+        endSession(own, own.session.connection, why.code(), why.reason());
+    }
+
+    private void endSession(OwnClaim own, @Nullable ClientConnection connection, ReasonCode code, String reason) {
+        if (connection != null) {
+            connection.takenOver(code, reason, false);
+            close(connection, false, 0);
         }
         states.end(own);
+        // A connection that waits for its CONNACK clears the broker's session itself, and must not be disconnected.
+        if (connects.of(own.client).isEmpty()) {
+            broker.endSession(own.client, false)
+                    .thenAccept(messages -> edge.metrics().dropped(DropReason.SESSION_ENDED, 1, messages));
+        }
     }
 
     @Override

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public record Subscription(
         String client, TopicFilter topicFilter, ShareName share, Constraint constraint, Options options) {
 
+    private static final int LEVEL_BYTES = 100;
+
     /**
      * @param qos granted, 0 to 2
      * @param retainHandling 0 to 2
@@ -156,5 +158,15 @@ public record Subscription(
                 share,
                 constraint.in((area == null ? Region.NOWHERE : Region.of(area)).id()),
                 options);
+    }
+
+    /** An estimate of the subscription's memory in bytes. Each level of a topic filter is a node in a topic tree. */
+    long bytes() {
+        return (long) LEVEL_BYTES * topicFilter.levels()
+                + topicFilter.value().length()
+                + share.value().length()
+                + name().orElse("").length()
+                + constraint.descriptor().length()
+                + constraint.bytes();
     }
 }

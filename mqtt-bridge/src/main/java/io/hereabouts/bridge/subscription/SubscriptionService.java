@@ -82,7 +82,7 @@ public final class SubscriptionService {
         runtime.every(EdgeRuntime.SWEEP, regions::retry);
         runtime.every(EdgeRuntime.SWEEP, () -> subscriptions.table().retainAreas(subscriptions::wantsArea));
         runtime.sampledGauge("hereabouts.edge.located", subscriptions.table().locations()::size);
-        runtime.sampledGauge("hereabouts.edge.constraint.bytes", subscriptions.table()::constraintBytes);
+        runtime.sampledGauge("hereabouts.edge.subscription.bytes", subscriptions.table()::bytes);
     }
 
     /** What the edge serves. For the edge's thread. */

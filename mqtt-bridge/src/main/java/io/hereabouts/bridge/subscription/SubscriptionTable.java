@@ -56,13 +56,13 @@ public final class SubscriptionTable {
     private final Set<String> fieldEdges = new HashSet<>();
     private final Map<NeighborhoodId, Area> resolvedAreas = new HashMap<>();
 
-    /** The memory of all geofences and content filters, in bytes, with those of pending subscriptions. */
+    /** The memory of all subscriptions in bytes, including pending ones. */
     final SharedBudget memory = new SharedBudget(Subscriptions.MAX_BYTES);
 
     /** The user who is charged for a resolved area: the first who has asked for it. */
     private final Map<NeighborhoodId, String> areaUsers = new HashMap<>();
 
-    /** By client, the memory of its geofences and content filters. */
+    /** By client, the memory of its subscriptions. */
     private final Map<String, Long> bytesOf = new HashMap<>();
 
     private final List<DetectionListener> listeners = new ArrayList<>(1);
@@ -285,22 +285,25 @@ public final class SubscriptionTable {
         }
     }
 
-    /** About how much memory the geofences and content filters of all clients take. */
-    long constraintBytes() {
+    /** About how much memory the subscriptions of all clients take. */
+    long bytes() {
         return memory.used();
     }
 
     /** The same for one client; 0 if it has none. */
-    public long constraintBytes(String client) {
+    long bytes(String client) {
         return bytesOf.getOrDefault(client, 0L);
     }
 
+    /** Whether one of the client's subscriptions passes the test. */
+    public boolean anyOf(String client, Predicate<Subscription> test) {
+        return byClient.getOrDefault(client, Map.of()).values().stream().anyMatch(test);
+    }
+
     private void account(Subscription subscription, int sign) {
-        long delta = sign * subscription.constraint().bytes();
-        if (delta != 0) {
+        long delta = sign * subscription.bytes();
             memory.add(userOf.apply(subscription.client()), delta);
             bytesOf.merge(subscription.client(), delta, (a, b) -> a + b == 0 ? null : a + b);
-        }
     }
 
     /** Visits all subscriptions. */

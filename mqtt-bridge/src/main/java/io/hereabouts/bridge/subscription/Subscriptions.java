@@ -44,11 +44,11 @@ public final class Subscriptions {
         void withdraw(Interest interest);
     }
 
-    /** Memory for the geofences and content filters of one client, and of all. */
+    /** Memory for the subscriptions of one client, and of all. */
     private static final long MAX_CLIENT_BYTES = 32L << 20;
 
     static final long MAX_BYTES = 256L << 20;
-    private static final String EDGE_FULL = "the edge's geofences and content filters would take more than "
+    private static final String EDGE_FULL = "the edge's subscriptions would take more than "
             + (MAX_BYTES >> 20) + " MiB, or than the user's share of that";
 
     private final EdgeId edge;
@@ -99,7 +99,7 @@ public final class Subscriptions {
                 new PendingSubscription(wanted, now + timeoutMillis, timeoutMillis, outcome);
         Optional<String> full = reserveMemory(pendingSubscription);
         pending.add(pendingSubscription);
-        pendingBytes.merge(wanted.client(), wanted.constraint().bytes(), Long::sum);
+        pendingBytes.merge(wanted.client(), wanted.bytes(), Long::sum);
         if (!wanted.isRouted()) {
             ready(pendingSubscription, "");
         } else if (full.isPresent()) {
@@ -152,15 +152,15 @@ public final class Subscriptions {
     private Optional<String> reserveMemory(PendingSubscription pendingSubscription) {
         Subscription wanted = pendingSubscription.wanted;
         Subscription replaced = table.get(wanted.key());
-        long more = wanted.constraint().bytes()
-                - (replaced == null ? 0 : replaced.constraint().bytes());
+        long more = wanted.bytes()
+                - (replaced == null ? 0 : replaced.bytes());
         if (more <= 0) {
             return Optional.empty();
         }
         // the topic filters of one SUBSCRIBE are pending together
-        long own = more + table.constraintBytes(wanted.client()) + pendingBytes.getOrDefault(wanted.client(), 0L);
+        long own = more + table.bytes(wanted.client()) + pendingBytes.getOrDefault(wanted.client(), 0L);
         if (own > MAX_CLIENT_BYTES) {
-            return Optional.of("the client's geofences and content filters would take more than "
+            return Optional.of("the client's subscriptions would take more than "
                     + (MAX_CLIENT_BYTES >> 20) + " MiB");
         }
         if (!table.memory.tryAdd(sessions.userOf(wanted.client()), more)) {
@@ -551,7 +551,7 @@ public final class Subscriptions {
             throw new IllegalStateException("already done: " + pendingSubscription.wanted);
         }
         table.memory.add(sessions.userOf(pendingSubscription.client()), -pendingSubscription.reservedBytes);
-        long bytes = pendingSubscription.wanted.constraint().bytes();
+        long bytes = pendingSubscription.wanted.bytes();
         pendingBytes.computeIfPresent(pendingSubscription.client(), (client, all) -> all == bytes ? null : all - bytes);
     }
 }

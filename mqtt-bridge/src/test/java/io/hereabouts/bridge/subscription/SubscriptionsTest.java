@@ -393,7 +393,7 @@ class SubscriptionsTest {
         assertThat(log).last().isEqualTo("ready other");
 
         IntStream.range(0, 1_400).forEach(i -> subscriptions.removeClient("c" + i));
-        assertThat(subscriptions.table().constraintBytes()).isEqualTo(large.bytes());
+        assertThat(subscriptions.table().bytes()).isEqualTo(plain("first", "a").bytes() + plain("other", "a").with(large).bytes());
     }
 
     @Test
@@ -409,5 +409,12 @@ class SubscriptionsTest {
         assertThat(table.memory.available("first")).isLessThan(table.memory.available("second"));
         table.retainAreas(id -> false);
         assertThat(table.memory.available("first")).isEqualTo(table.memory.available("second"));
+    }
+
+    @Test
+    void shouldLimitTheMemoryOfAClientsTopicFilters() {
+        IntStream.range(0, 400).forEach(i -> begin(plain("greedy", i + "/".repeat(899)), 0));
+
+        assertThat(log).last().asString().startsWith("refused greedy 97");
     }
 }
