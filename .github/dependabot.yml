@@ -1,0 +1,35 @@
+# Weekly pull requests for new versions; see docs/reference/dependencies.md.
+version: 2
+updates:
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      patches:
+        update-types: [patch]
+    ignore:
+      # The edge uses HiveMQ's internals, and refuses a version that it was not tested with.
+      - dependency-name: com.hivemq:hivemq-community-edition-embedded
+      # HiveMQ CE is built on Netty 4.1.
+      - dependency-name: "io.netty:*"
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
+
+  - package-ecosystem: docker-compose
+    directory: /
+    schedule:
+      interval: weekly
+    ignore:
+      # A new major version of PostgreSQL cannot open an existing volume.
+      - dependency-name: postgis/postgis
+        update-types: ["version-update:semver-major"]
+
+  - package-ecosystem: npm
+    directory: /launcher/src/test/clients
+    schedule:
+      interval: weekly
