@@ -1,5 +1,5 @@
 # Hereabouts as separate containers on one machine; see docs/guides/docker.md. Needs Compose v2 or docker-compose 1.29.
-# There is no authentication: MQTT and Kafka are bound to 127.0.0.1 unless BIND_ADDRESS says otherwise.
+# There is no authentication: all ports are bound to 127.0.0.1. BIND_ADDRESS changes that for MQTT only.
 
 x-settings: &settings
   HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS: kafka:9092
@@ -42,7 +42,7 @@ services:
       KAFKA_SOCKET_SEND_BUFFER_BYTES: "-1"
       KAFKA_SOCKET_RECEIVE_BUFFER_BYTES: "-1"
     ports:
-      - "${BIND_ADDRESS:-127.0.0.1}:${KAFKA_PORT:-29092}:29092"
+      - "127.0.0.1:${KAFKA_PORT:-29092}:29092"
     volumes:
       - kafka-data:/var/lib/kafka/data
     healthcheck:

@@ -101,7 +101,7 @@ services:
       KAFKA_NODE_ID: 2
       KAFKA_ADVERTISED_LISTENERS: INSIDE://kafka-2:9092,OUTSIDE://localhost:${KAFKA_2_PORT:-29093}
     ports:
-      - "${BIND_ADDRESS:-127.0.0.1}:${KAFKA_2_PORT:-29093}:29092"
+      - "127.0.0.1:${KAFKA_2_PORT:-29093}:29092"
     volumes:
       - kafka-2-data:/var/lib/kafka/data
       - kafka-keys:/etc/kafka/secrets:ro
@@ -114,7 +114,7 @@ services:
       KAFKA_NODE_ID: 3
       KAFKA_ADVERTISED_LISTENERS: INSIDE://kafka-3:9092,OUTSIDE://localhost:${KAFKA_3_PORT:-29094}
     ports:
-      - "${BIND_ADDRESS:-127.0.0.1}:${KAFKA_3_PORT:-29094}:29092"
+      - "127.0.0.1:${KAFKA_3_PORT:-29094}:29092"
     volumes:
       - kafka-3-data:/var/lib/kafka/data
       - kafka-keys:/etc/kafka/secrets:ro
