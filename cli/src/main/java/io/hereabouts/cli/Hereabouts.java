@@ -20,6 +20,7 @@ import io.hereabouts.cli.run.DemoCommand;
 import io.hereabouts.cli.run.UpCommand;
 import io.hereabouts.cli.world.ResolveCommand;
 import io.hereabouts.cli.world.WorldCommand;
+import io.hereabouts.schemas.ops.Urls;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The {@code hereabouts} command. Exit code 0: done; 1: failure; 2: wrong use or input, with one line that says why.
@@ -81,7 +83,14 @@ public final class Hereabouts {
     private static int wrongUse(ParameterException e, String[] args) {
         CommandLine command = e.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("hereabouts: " + oneLine(e.getMessage()) + "; see '"
+        String message = e.getMessage();
+        if (e instanceof UnmatchedArgumentException unmatched
+                && !unmatched.getUnmatched().isEmpty()) {
+            // picocli quotes all unmatched arguments, and the value of a misspelled option may be a password
+            message = (unmatched.isUnknownOption() ? "Unknown option: '" : "Unmatched argument: '")
+                    + Urls.withoutSecrets(unmatched.getUnmatched().get(0)) + "'";
+        }
+        err.println("hereabouts: " + oneLine(message) + "; see '"
                 + command.getCommandSpec().qualifiedName() + " --help'");
         return USAGE;
     }

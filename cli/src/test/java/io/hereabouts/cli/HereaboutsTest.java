@@ -406,4 +406,21 @@ class HereaboutsTest {
         }
         assertThat(err.toString()).startsWith("starting Kafka");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "world list --set world.kind=postgis"
+                        + " --set world.postgis.url=jdbc:postgresql://127.0.0.1:1/a?password=hunter2",
+                "world import --category a --sql x --from-url postgres://ann:hunter2@db/a",
+                "world list --form-url jdbc:postgresql://db/a?password=hunter2",
+                "world list world.postgis.password=hunter2",
+                "world list --pasword hunter2",
+                "world list --set kafka.bootstrap-servers=ann:hunter2@kafka:9092",
+                "edge --set edge.mode=field --set edge.id=a --set field.uplink=tcp://edge?password=hunter2"
+            })
+    void shouldNotPrintSecretsInErrors(String line) {
+        assertThat(run(line.split(" ", -1))).isNotZero();
+        assertThat(err.toString()).startsWith("hereabouts: ").doesNotContain("hunter2");
+    }
 }

@@ -6,6 +6,7 @@ import io.javalin.http.HandlerType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URLConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +26,12 @@ final class BackgroundApi {
         routes.add(HandlerType.GET, "/api/background/{z}/{x}/{y}", Permission.READ_WORLD, this::send);
     }
 
-    private @Nullable Void send(Request request) throws IOException {
+    private @Nullable Void send(Request request) {
         Tile tile = Tile.of(request.http());
         String url = template.replace("{z}", String.valueOf(tile.z()))
                 .replace("{x}", String.valueOf(tile.x()))
                 .replace("{y}", String.valueOf(tile.y()));
-        URLConnection server = URI.create(url).toURL().openConnection();
+        URLConnection server = open(url);
         server.setConnectTimeout(TIMEOUT_MILLIS);
         server.setReadTimeout(TIMEOUT_MILLIS);
         server.setRequestProperty("User-Agent", "Hereabouts console");
@@ -51,6 +52,15 @@ final class BackgroundApi {
             // its message has the URL, which may have an API key
             throw new HttpStatusException(
                     502, "console.background-tiles: no tile: " + e.getClass().getSimpleName());
+        }
+    }
+
+    private static URLConnection open(String url) {
+        try {
+            return new URI(url).toURL().openConnection();
+        } catch (URISyntaxException | IOException e) {
+            // its message has the URL, which may have an API key
+            throw new HttpStatusException(502, "console.background-tiles: is no valid URL; percent-encode it");
         }
     }
 }

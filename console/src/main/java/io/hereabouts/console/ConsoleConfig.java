@@ -132,7 +132,8 @@ public record ConsoleConfig(
             }
             return url;
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException(wrong, e);
+            // without the cause, which quotes the URL with any password
+            throw new IllegalArgumentException(wrong);
         }
     }
 

@@ -14,6 +14,7 @@ import io.hereabouts.overlay.transport.GroupKeys;
 import io.hereabouts.overlay.transport.Transport;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.ops.Urls;
 import io.hereabouts.schemas.settings.InvalidSettingsException;
 import io.hereabouts.schemas.settings.PemFiles;
 import io.hereabouts.schemas.settings.Problems;
@@ -173,7 +174,8 @@ public record FieldConfig(
 
     private static URI address(String text) {
         require(!text.contains("@"), "field.uplink has credentials in a URL; set field.username and field.password");
-        String wrong = "field.uplink has '" + text + "', expected mqtt://host:port or mqtts://host:port";
+        String wrong =
+                "field.uplink has '" + Urls.withoutSecrets(text) + "', expected mqtt://host:port or mqtts://host:port";
         URI url = parse(text.strip(), wrong);
         require(List.of("mqtt", "mqtts").contains(String.valueOf(url.getScheme())), wrong);
         int standardPort = url.getScheme().equals("mqtt") ? 1_883 : 8_883;
@@ -192,7 +194,8 @@ public record FieldConfig(
                     wrong);
             return url;
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException(wrong, e);
+            // without the cause, which quotes the URL with any password
+            throw new IllegalArgumentException(wrong);
         }
     }
 
@@ -226,12 +229,13 @@ public record FieldConfig(
                         + " or overlay.insecure=true for edges on one machine");
         List<InetSocketAddress> peers = new ArrayList<>();
         for (String peer : overlay.peers().orElse(List.of())) {
-            String wrong = "overlay.peers has '" + peer + "', expected host:port";
+            String wrong = "overlay.peers has '" + Urls.withoutSecrets(peer) + "', expected host:port";
             URI url = parse("//" + peer.strip(), wrong);
             require(url.getPort() > 0, wrong);
             require(
                     !overlay.insecure() || isLoopback(url.getHost()),
-                    "overlay.peers has '" + peer + "', but overlay.insecure works on loopback only");
+                    "overlay.peers has '" + Urls.withoutSecrets(peer)
+                            + "', but overlay.insecure works on loopback only");
             peers.add(InetSocketAddress.createUnresolved(url.getHost(), url.getPort()));
         }
         return Optional.of(new Group(overlay.protocol(), new Transport.Options(id.value(), port, peers, keys)));

@@ -4,6 +4,7 @@ import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.WorldFile;
 import io.hereabouts.resolver.world.postgis.PostgisConnection;
 import io.hereabouts.resolver.world.postgis.PostgisQuery;
+import io.hereabouts.schemas.ops.Urls;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -53,9 +54,9 @@ final class QueryOptions {
         if (sql == null || url == null) {
             throw new IllegalArgumentException("--sql and --from-url belong together");
         }
-        if (!url.startsWith("jdbc:postgresql:")) {
+        if (!PostgisConnection.isUrl(url)) {
             throw new IllegalArgumentException(
-                    "--from-url is '" + url + "', expected jdbc:postgresql://host:port/database");
+                    "--from-url is '" + Urls.withoutSecrets(url) + "', expected " + PostgisConnection.URL_FORM);
         }
         try {
             return new PostgisQuery(PostgisConnection.of(url, user, password), sql, geometry, rules);

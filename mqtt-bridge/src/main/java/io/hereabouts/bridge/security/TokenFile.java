@@ -7,6 +7,7 @@ import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import io.hereabouts.bridge.config.Yaml;
+import io.hereabouts.schemas.ops.Urls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.MalformedURLException;
@@ -121,7 +122,9 @@ final class TokenFile {
             URL url = URI.create(text).toURL();
             if (!url.getProtocol().equals("https") && !isLoopback(url)) {
                 jwt.problem(
-                        "jwks-url", "is '" + text + "', expected https: who can change the keys can let anybody in");
+                        "jwks-url",
+                        "is '" + Urls.withoutSecrets(text)
+                                + "', expected https: who can change the keys can let anybody in");
                 return Optional.empty();
             }
             return Optional.of(JWKSourceBuilder.<SecurityContext>create(
@@ -130,7 +133,7 @@ final class TokenFile {
                     .outageTolerant(true)
                     .build());
         } catch (MalformedURLException | IllegalArgumentException e) {
-            jwt.problem("jwks-url", "is '" + text + "', expected a URL");
+            jwt.problem("jwks-url", "is '" + Urls.withoutSecrets(text) + "', expected a URL");
             return Optional.empty();
         }
     }

@@ -4,7 +4,6 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.KeySourceException;
-import com.nimbusds.jose.RemoteKeySourceException;
 import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
@@ -13,6 +12,7 @@ import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import io.hereabouts.schemas.ops.Urls;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
@@ -134,10 +134,9 @@ final class TokenRules {
                 throw new RefusedTokenException("claim '" + wanted.claims().userClaim() + "' is no text");
             }
             return new Claims(name, words(claims.getClaims()), expires);
-        } catch (RemoteKeySourceException e) {
-            throw new KeysUnavailableException(wanted.keys() + ": " + e.getMessage());
         } catch (KeySourceException e) {
-            throw new KeysUnavailableException(wanted.keys() + ": " + e.getMessage());
+            String keys = wanted.keys();
+            throw new KeysUnavailableException((keys + ": " + e.getMessage()).replace(keys, Urls.withoutSecrets(keys)));
         } catch (BadJOSEException | JOSEException | ParseException | IllegalArgumentException e) {
             throw new RefusedTokenException(String.valueOf(e.getMessage()));
         }

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.bridge.config.SecuritySettings;
@@ -62,5 +63,30 @@ class AccessControlTest {
             await().untilAsserted(() ->
                     assertThat(outcome(access, latter)).isInstanceOf(AuthenticationResult.Admitted.class));
         }
+    }
+
+    @Test
+    void shouldKeepTheQueryOfTheKeysUrlOutOfErrors() throws IOException {
+        String yaml =
+                "jwt: {issuer: i, audience: a, algorithms: [ES256], jwks-url: '%s://127.0.0.1:1/keys?key=hunter2'}";
+
+        assertThatThrownBy(() -> open(yaml.formatted("ftp")))
+                .hasMessageContaining("jwks-url")
+                .hasMessageNotContaining("hunter2");
+        try (AccessControl access = open(yaml.formatted("http"))) {
+            assertThat(outcome(access, new Tokens()).toString())
+                    .contains("127.0.0.1:1/keys")
+                    .doesNotContain("hunter2");
+        }
+    }
+
+    private AccessControl open(String yaml) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("security.yaml"), yaml + "\nroles: {driver: {publish: [{topics: a}]}}");
+        return AccessControl.open(
+                new SecuritySettings(file, Duration.ofHours(1), false),
+                new DescriptorParser(DescriptorLimits.DEFAULT),
+                Clock.systemUTC(),
+                reload -> {});
     }
 }

@@ -1,5 +1,7 @@
 package io.hereabouts.perf.harness;
 
+import io.hereabouts.resolver.world.postgis.PostgisConnection;
+import io.hereabouts.schemas.ops.Urls;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import java.util.Map;
 import java.util.Properties;
@@ -34,9 +36,10 @@ public record PostgisServer(
     private static PostgisServer parse(String url) {
         Matcher parts = URL.matcher(url);
         // the driver would log a URL that it does not like, with the password
-        Properties parsed = parts.matches() ? Driver.parseURL(url, new Properties()) : null;
+        Properties parsed =
+                parts.matches() && PostgisConnection.isUrl(url) ? Driver.parseURL(url, new Properties()) : null;
         if (parsed == null) {
-            throw new IllegalArgumentException("--postgis is '" + url.replaceFirst("\\?.*", "")
+            throw new IllegalArgumentException("--postgis is '" + Urls.withoutSecrets(url)
                     + "', expected jdbc:postgresql://host:port/database?user=NAME&password=SECRET");
         }
         Map<String, String> options = new TreeMap<>();

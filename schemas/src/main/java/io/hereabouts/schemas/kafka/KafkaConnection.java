@@ -5,7 +5,10 @@ import java.util.Map;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
@@ -23,6 +26,12 @@ public record KafkaConnection(String bootstrapServers, Map<String, String> setti
     public static final int MAX_FILTER_RECORD_BYTES = 16 * 1024 * 1024;
 
     public KafkaConnection {
+        if (bootstrapServers.contains("@") || bootstrapServers.contains("?")) {
+            throw new IllegalArgumentException(
+                    "kafka.bootstrap-servers has credentials or parameters, expected host:port;"
+                            + " put credentials in kafka.settings-file");
+        }
+        settings.forEach(KafkaConnection::checkJaas);
         for (String server : bootstrapServers.split(",", -1)) {
             if (Utils.getHost(server.strip()) == null || Utils.getPort(server.strip()) == null) {
                 throw new IllegalArgumentException("kafka.bootstrap-servers is '" + bootstrapServers
@@ -30,6 +39,20 @@ public record KafkaConnection(String bootstrapServers, Map<String, String> setti
             }
         }
         settings = Map.copyOf(settings);
+    }
+
+    /** Kafka's own errors quote parts of a malformed JAAS configuration, such as a password that lacks its quotes. */
+    private static void checkJaas(String key, String value) {
+        // a config provider fills in ${...} later
+        if (key.endsWith(SaslConfigs.SASL_JAAS_CONFIG) && !value.isBlank() && !value.contains("${")) {
+            try {
+                JaasContext.loadClientContext(Map.of(SaslConfigs.SASL_JAAS_CONFIG, new Password(value)));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "kafka.settings." + key + " is invalid, expected one allowed login module:"
+                                + " CLASS required username=\"...\" password=\"...\";");
+            }
+        }
     }
 
     /** A connection without further settings. */

@@ -167,4 +167,14 @@ class SettingsTest {
 
         assertThat(settings.edge().locateEntities()).contains(List.of(Category.of("parking"), Category.of("stop/bus")));
     }
+
+    @Test
+    void shouldNotQuoteAMalformedJaasConfiguration() {
+        Map<String, String> login =
+                Map.of("kafka.settings.sasl.jaas.config", "org.example.Login required password=my hunter2;");
+
+        assertThatThrownBy(() -> Settings.kafka(Settings.load(Optional.empty(), login, Map.of())))
+                .hasMessageContaining("sasl.jaas.config is invalid")
+                .hasMessageNotContaining("hunter2");
+    }
 }

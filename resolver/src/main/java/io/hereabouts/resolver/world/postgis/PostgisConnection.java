@@ -1,6 +1,14 @@
 package io.hereabouts.resolver.world.postgis;
 
+import com.zaxxer.hikari.util.DriverDataSource;
+import io.hereabouts.schemas.ops.Urls;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.postgresql.Driver;
 
 /**
  * Where the database is and how many connections it may be asked for. Immutable.
@@ -11,13 +19,17 @@ import java.time.Duration;
  */
 public record PostgisConnection(String url, String user, String password, int connections, Duration connectTimeout) {
 
+    /** Describes the URLs that {@link #isUrl} accepts, for errors. */
+    public static final String URL_FORM =
+            "jdbc:postgresql://host:port/database, with any credentials as percent-encoded parameters after '?'";
+
     private static final int DEFAULT_CONNECTIONS = 4;
     private static final Duration DEFAULT_CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
     public PostgisConnection {
-        if (!url.startsWith("jdbc:postgresql:")) {
+        if (!isUrl(url)) {
             throw new IllegalArgumentException(
-                    "world.postgis.url is '" + url + "', expected jdbc:postgresql://host:port/database");
+                    "world.postgis.url is '" + Urls.withoutSecrets(url) + "', expected " + URL_FORM);
         }
         if (connections < 1) {
             throw new IllegalArgumentException("world.postgis.connections is " + connections + ", expected at least 1");
@@ -37,9 +49,45 @@ public record PostgisConnection(String url, String user, String password, int co
         return new PostgisConnection(url, user, password, most, connectTimeout);
     }
 
-    /** Without the password. */
+    /** Whether the text is a JDBC URL of PostgreSQL that has secrets in its parameters at most. */
+    public static boolean isUrl(String url) {
+        return address(url).matches("jdbc:postgresql:(//([^/@=]*/[^/@=]*)?|/|[^/@=]*)")
+                && !Pattern.compile("%(?!\\p{XDigit}{2})").matcher(url).find()
+                && Driver.parseURL(address(url), new Properties()) != null;
+    }
+
+    /**
+     * Makes unpooled connections. The URL's parameters are passed as properties, because the driver, Flyway and the
+     * pool quote their URL in errors and logs.
+     *
+     * @param defaults properties of the driver, which the URL's parameters override
+     */
+    DataSource dataSource(Properties defaults) {
+        Properties properties = new Properties();
+        properties.putAll(defaults);
+        if (!user.isEmpty()) {
+            properties.setProperty("user", user);
+        }
+        if (!password.isEmpty()) {
+            properties.setProperty("password", password);
+        }
+        if (url.contains("?")) {
+            for (String parameter : url.split("\\?", 2)[1].split("&", -1)) {
+                String[] pair = parameter.split("=", 2);
+                properties.setProperty(
+                        pair[0], pair.length < 2 ? "" : URLDecoder.decode(pair[1], StandardCharsets.UTF_8));
+            }
+        }
+        return new DriverDataSource(address(url), Driver.class.getName(), properties, null, null);
+    }
+
+    private static String address(String url) {
+        return url.split("\\?", 2)[0];
+    }
+
+    /** Without the password and the URL's parameters. */
     @Override
     public String toString() {
-        return user + "@" + url;
+        return user + "@" + address(url);
     }
 }

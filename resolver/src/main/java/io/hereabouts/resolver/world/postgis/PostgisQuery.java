@@ -8,7 +8,6 @@ import io.hereabouts.resolver.importing.SourceUnavailableException;
 import io.hereabouts.resolver.importing.WorldFile;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
@@ -74,18 +73,12 @@ public record PostgisQuery(PostgisConnection database, String sql, String geomet
 
     private Connection connect() throws SQLException {
         Properties properties = new Properties();
-        if (!database.user().isEmpty()) {
-            properties.setProperty("user", database.user());
-        }
-        if (!database.password().isEmpty()) {
-            properties.setProperty("password", database.password());
-        }
         properties.setProperty(
                 "connectTimeout",
                 String.valueOf(Math.max(1, database.connectTimeout().toSeconds())));
         properties.setProperty("ApplicationName", "hereabouts import");
         properties.setProperty("readOnlyMode", "always");
-        Connection connection = DriverManager.getConnection(database.url(), properties);
+        Connection connection = database.dataSource(properties).getConnection();
         connection.setReadOnly(true);
         // without a transaction there is no cursor
         connection.setAutoCommit(false);

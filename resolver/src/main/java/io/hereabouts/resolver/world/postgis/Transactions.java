@@ -46,7 +46,7 @@ final class Transactions implements AutoCloseable {
     /** The schema as it should be. */
     static Flyway schema(PostgisConnection target) {
         return Flyway.configure()
-                .dataSource(target.url(), target.user(), target.password())
+                .dataSource(target.dataSource(properties(target)))
                 .locations("classpath:io/hereabouts/resolver/world/postgis/migration")
                 .schemas("hereabouts")
                 .placeholderReplacement(false)
@@ -57,9 +57,6 @@ final class Transactions implements AutoCloseable {
     /** Opens the pool on a schema that is as it should be; a limit of 0 is none. */
     static Transactions opened(PostgisConnection target, Duration limit) {
         HikariConfig config = new HikariConfig();
-        config.setJdbcUrl(target.url());
-        config.setUsername(target.user());
-        config.setPassword(target.password());
         config.setMaximumPoolSize(target.connections());
         config.setConnectionTimeout(target.connectTimeout().toMillis());
         config.setValidationTimeout(Math.min(1000, target.connectTimeout().toMillis()));
@@ -75,7 +72,7 @@ final class Transactions implements AutoCloseable {
             properties.setProperty(
                     "socketTimeout", Long.toString(limit.plus(NETWORK_SLACK).toSeconds()));
         }
-        config.setDataSourceProperties(properties);
+        config.setDataSource(target.dataSource(properties));
         // Set once for each connection, since a statement for each resolution costs as much as a small resolution. Set
         // by SQL, since a pooler in between refuses options of the connection, or ignores them. Resolutions are short:
         // to compile one, or to plan it anew for its parameters, takes longer than to run it.

@@ -1,10 +1,8 @@
 package io.hereabouts.resolver.world.postgis;
 
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -77,10 +75,7 @@ final class VersionListener implements AutoCloseable {
      * look.
      */
     private void connect() throws SQLException {
-        Properties properties = Transactions.properties(target);
-        properties.setProperty("user", target.user());
-        properties.setProperty("password", target.password());
-        Connection made = DriverManager.getConnection(target.url(), properties);
+        Connection made = target.dataSource(Transactions.properties(target)).getConnection();
         connection = made;
         try (Statement statement = made.createStatement()) {
             statement.execute("LISTEN hereabouts_world");
