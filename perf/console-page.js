@@ -30,7 +30,9 @@ async function main() {
   const client = await require('mqtt').connectAsync(edge, { protocolVersion: 5 });
   const browser = await require('playwright-core').chromium.launch({ executablePath, args: ['--disable-gpu'] });
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-  await page.goto(`${url}#view=live&live=1&topic=load&qos=0&field=speed&map=12_0_0`);
+  await page.goto(`${url}#view=live&topic=load&qos=0&field=speed&map=12_0_0`);
+  await page.locator('nav').waitFor();
+  await page.click('#subscribe');
   await page.getByText('Subscribed').waitFor();
   const idle = await page.evaluate(frames);
   const timer = drive(client);

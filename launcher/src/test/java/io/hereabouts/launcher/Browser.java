@@ -73,6 +73,11 @@ final class Browser implements AutoCloseable {
         driver.get(console + "#map=" + ZOOM + "_0_0");
     }
 
+    /** Follows a link. If it differs from the current URL only in its fragment, the page is not loaded anew. */
+    void follow(String link) {
+        driver.get(link);
+    }
+
     /** Reloads the page when its URL has the text. */
     void reloadWith(String text) {
         eventually(() -> assertThat(driver.getCurrentUrl()).contains(text));

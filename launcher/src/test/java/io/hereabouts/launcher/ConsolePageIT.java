@@ -216,6 +216,20 @@ class ConsolePageIT {
     }
 
     @Test
+    void shouldSubscribeByALinkOnlyAfterAClick() {
+        logIn("admin", "Live");
+        browser.follow("about:blank");
+        for (String topic : List.of("loaded", "changed")) {
+            browser.follow(url + "#view=live&live=1&field=" + topic + "&topic=" + topic);
+            browser.sees("#field", topic);
+            assertThat(browser.text("#subscribe")).isEqualTo("Subscribe");
+
+            browser.press("#subscription", "Subscribe");
+            browser.sees("#live-status", "Subscribed");
+        }
+    }
+
+    @Test
     void shouldFindAClientAndDisconnectIt() {
         MqttTestClient client = started.add(MqttTestClient.builder(port, MARKUP)
                 .credentials("guest", "secret")

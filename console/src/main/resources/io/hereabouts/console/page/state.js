@@ -16,7 +16,8 @@ const DEFAULTS = {
 const listeners = [];
 let saving;
 
-const read = () => ({ ...DEFAULTS, ...Object.fromEntries(new URLSearchParams(location.hash.slice(1))) });
+// A link may come from anybody, so only a click sets `live`, which subscribes with the user's credentials.
+const read = () => ({ ...DEFAULTS, ...Object.fromEntries(new URLSearchParams(location.hash.slice(1))), live: '' });
 
 /** All values are strings; change them by `update`. */
 export const state = read();
@@ -31,11 +32,8 @@ export function update(changes) {
 
 function save() {
     saving = null;
-    history.replaceState(
-        null,
-        '',
-        `#${new URLSearchParams(Object.entries(state).filter(([key, value]) => value !== DEFAULTS[key]))}`,
-    );
+    const linked = Object.entries(state).filter(([key, value]) => key !== 'live' && value !== DEFAULTS[key]);
+    history.replaceState(null, '', `#${new URLSearchParams(linked)}`);
 }
 
 /** Calls the listener now, and whenever one of the keys has changed. */
