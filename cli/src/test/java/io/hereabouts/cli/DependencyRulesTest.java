@@ -108,7 +108,15 @@ class DependencyRulesTest {
             .resideOutsideOfPackage("io.hereabouts.console..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..");
+            .resideInAPackage("io.javalin..");
+
+    @ArchTest
+    static final ArchRule onlyTheHttpServersSeeJetty = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.hereabouts.console..", "io.hereabouts.schemas.ops")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.eclipse.jetty..");
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =

@@ -26,6 +26,7 @@ import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.WillWriter;
 import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.ops.OpsEndpoint;
+import io.hereabouts.schemas.ops.Shares;
 import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Files;
@@ -182,7 +183,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     /** Serves its {@link #status} and the {@link EdgeRoutes} there. */
     public void serve(OpsEndpoint endpoint) {
-        endpoint.serve("GET", FieldStatus.PATH, request -> status());
+        Shares requests = new Shares("requests", 16, Duration.ZERO);
+        endpoint.serve("GET", FieldStatus.PATH, request -> requests.call(request.address(), this::status));
         routes.serve(endpoint, endpoint.advertised("localhost"));
     }
 

@@ -1,7 +1,5 @@
 package io.hereabouts.schemas.ops;
 
-import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -12,15 +10,18 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.util.component.LifeCycle;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 
 /**
  * The HTTP endpoint of a process: {@code /metrics} in Prometheus' text format, {@code /health/live} and
@@ -29,25 +30,28 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class OpsEndpoint implements AutoCloseable {
 
-    /** Enough that liveness is answered while other requests wait for readiness, which asks Kafka and the database. */
-    private static final int THREADS = 16;
+    /** More than the {@link Shares} of all routes together, so that the health checks always find a thread. */
+    private static final int MAX_THREADS = 128;
 
-    /** Without this property the JDK's server waits for the rest of a request as long as the client likes. */
-    private static final String REQUEST_TIMEOUT = "sun.net.httpserver.maxReqTime";
+    private static final int MIN_THREADS = 4;
 
-    private static final String REQUEST_TIMEOUT_SECONDS = "5";
+    /** The query of an explanation carries a payload of up to 64 KiB, percent-encoded. */
+    private static final int MAX_HEADER_BYTES = 256 << 10;
 
     /** Reserved for documentation (RFC 5737), so only the default route leads there. */
     private static final String ELSEWHERE = "203.0.113.1";
 
-    private final HttpServer server;
-    private final ExecutorService threads;
+    private final BoundedConnector connector;
+    private final InetAddress bound;
+    private final int port;
     private final OpsHandler handler;
     private final PrometheusMeterRegistry registry;
     private final JvmGcMetrics collections;
 
-    private OpsEndpoint(HttpServer server, ProcessHealth health) {
-        this.server = server;
+    private OpsEndpoint(BoundedConnector connector, InetAddress bound, ProcessHealth health) {
+        this.connector = connector;
+        this.bound = bound;
+        this.port = connector.getLocalPort();
         this.registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         this.collections = new JvmGcMetrics();
         collections.bindTo(registry);
@@ -56,17 +60,13 @@ public final class OpsEndpoint implements AutoCloseable {
         new ProcessorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
         Gauge.builder("hereabouts.ready", () -> health.wasReady() ? 1 : 0).register(registry);
-        AtomicInteger number = new AtomicInteger();
-        this.threads = Executors.newFixedThreadPool(THREADS, task -> {
-            Thread thread = new Thread(task, "hereabouts-http-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
-        server.setExecutor(threads);
-        this.handler = new OpsHandler(
-                registry, health, server.getAddress().getAddress().isLoopbackAddress());
-        server.createContext("/", handler);
-        server.start();
+        Server server = connector.getServer();
+        this.handler = new OpsHandler(registry, health, bound.isLoopbackAddress(), server.getThreadPool());
+        var buffering = new BufferingHandler(PublicApi.MAX_BODY_BYTES);
+        buffering.setHandler(handler);
+        server.setHandler(buffering);
+        server.addConnector(connector);
+        LifeCycle.start(server);
     }
 
     /**
@@ -75,21 +75,33 @@ public final class OpsEndpoint implements AutoCloseable {
      * @throws IOException if it cannot listen there, naming the settings
      */
     public static OpsEndpoint open(OpsAddress address, ProcessHealth health) throws IOException {
-        if (System.getProperty(REQUEST_TIMEOUT) == null) {
-            System.setProperty(REQUEST_TIMEOUT, REQUEST_TIMEOUT_SECONDS);
-        }
         InetSocketAddress at = new InetSocketAddress(address.host(), address.port());
         if (at.isUnresolved()) {
             throw new IOException("http.host is '" + address.host() + "', which is no address of this machine");
         }
+        BoundedConnector connector = connector(at);
         try {
-            return new OpsEndpoint(HttpServer.create(at, 0), health);
-        } catch (BindException e) {
+            connector.open();
+        } catch (IOException e) {
             throw new IOException(
                     "cannot listen on " + address.host() + ":" + address.port()
-                            + " (http.host, http.port; 0: any free port): " + e.getMessage(),
+                            + " (http.host, http.port; 0: any free port): "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
                     e);
         }
+        return new OpsEndpoint(connector, at.getAddress(), health);
+    }
+
+    private static BoundedConnector connector(InetSocketAddress at) {
+        var threads = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
+        threads.setName("hereabouts-http");
+        threads.setDaemon(true);
+        var server = new Server(threads, new ScheduledExecutorScheduler("hereabouts-http-timer", true), null);
+        var http = new HttpConfiguration();
+        http.setRequestHeaderSize(MAX_HEADER_BYTES);
+        // clients of a schema registry send empty segments, and no path names a file
+        http.setUriCompliance(UriCompliance.LEGACY);
+        return new BoundedConnector(server, http, at.getAddress().getHostAddress(), at.getPort());
     }
 
     /** The registry in which the process' components count; it already has the JVM's meters. */
@@ -103,8 +115,8 @@ public final class OpsEndpoint implements AutoCloseable {
     }
 
     /** Leaves all paths that begin with this one to an API of its own, which is as public as the metrics. */
-    public void mount(String path, HttpHandler api) {
-        server.createContext(path, api);
+    public void mount(String path, PublicApi api) {
+        handler.mount(path, api);
     }
 
     /**
@@ -114,7 +126,6 @@ public final class OpsEndpoint implements AutoCloseable {
      * @param peer a host in the network of those others
      */
     public String advertised(String peer) {
-        InetAddress bound = server.getAddress().getAddress();
         InetAddress host = bound.isAnyLocalAddress()
                 ? towards(peer).or(() -> towards(ELSEWHERE)).orElseGet(InetAddress::getLoopbackAddress)
                 : bound;
@@ -135,13 +146,17 @@ public final class OpsEndpoint implements AutoCloseable {
 
     /** The port it listens on. */
     public int port() {
-        return server.getAddress().getPort();
+        return port;
     }
 
     @Override
     public void close() {
-        server.stop(0);
-        threads.shutdownNow();
+        // Jetty cannot stop on a thread that is interrupted
+        boolean interrupted = Thread.interrupted();
+        LifeCycle.stop(connector.getServer());
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
         collections.close();
         registry.close();
     }

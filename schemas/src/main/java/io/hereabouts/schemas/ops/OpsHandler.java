@@ -5,25 +5,35 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
+import io.hereabouts.schemas.ops.PublicApi.Answer;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decides what each path answers. Thread-safe. */
-final class OpsHandler implements HttpHandler {
+final class OpsHandler extends Handler.Abstract {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpsHandler.class);
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -32,97 +42,136 @@ final class OpsHandler implements HttpHandler {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final Pattern LOCAL_OR_LITERAL = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-f:]+])(:\\d+)?");
 
-    private final PrometheusMeterRegistry registry;
+    private final SharedAnswer metrics;
+    private final SharedAnswer readiness;
     private final ProcessHealth health;
     private final boolean isLoopback;
 
     /** By method and path, such as {@code GET /clients}. */
     private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
 
-    private record Response(int status, String type, String body) {}
+    private final Map<String, PublicApi> apisByPrefix = new ConcurrentSkipListMap<>();
 
-    OpsHandler(PrometheusMeterRegistry registry, ProcessHealth health, boolean isLoopback) {
+    /** Computes one answer for all requests that arrive meanwhile, so that any number of them takes one thread. */
+    private static final class SharedAnswer {
+        private final Supplier<Answer> answer;
+        private final Executor threads;
+        private @Nullable CompletableFuture<Answer> pending;
+
+        SharedAnswer(Supplier<Answer> answer, Executor threads) {
+            this.answer = answer;
+            this.threads = threads;
+        }
+
+        synchronized CompletableFuture<Answer> get() {
+            if (pending == null || pending.isDone()) {
+                pending = CompletableFuture.supplyAsync(answer, threads);
+            }
+            return pending;
+        }
+    }
+
+    OpsHandler(PrometheusMeterRegistry registry, ProcessHealth health, boolean isLoopback, Executor threads) {
         this.isLoopback = isLoopback;
-        this.registry = registry;
         this.health = health;
+        this.metrics = new SharedAnswer(() -> new Answer(200, PROMETHEUS, registry.scrape()), threads);
+        this.readiness = new SharedAnswer(() -> json("ready", health.ready()), threads);
     }
 
     void serve(String method, String path, Route route) {
         routes.put(method + " " + path, route);
     }
 
-    @Override
-    public void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            boolean head = exchange.getRequestMethod().equals("HEAD");
-            Response answer = answer(head ? "GET" : exchange.getRequestMethod(), exchange);
-            byte[] body = head ? new byte[0] : answer.body().getBytes(StandardCharsets.UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", answer.type());
-            exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-            exchange.getResponseHeaders().set("Cache-Control", "no-store");
-            if (answer.status() == 401) {
-                exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"hereabouts\", charset=\"UTF-8\"");
-            }
-            exchange.sendResponseHeaders(answer.status(), body.length == 0 ? -1 : body.length);
-            if (body.length > 0) {
-                exchange.getResponseBody().write(body);
-            }
-        }
+    void mount(String prefix, PublicApi api) {
+        apisByPrefix.put(prefix, api);
     }
 
-    private Response answer(String method, HttpExchange exchange) {
-        String path = exchange.getRequestURI().getPath();
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
+        String path = Objects.requireNonNullElse(request.getHttpURI().getDecodedPath(), "");
+        CompletableFuture<Answer> answer =
+                switch (method + " " + path) {
+                    case "GET /metrics" -> metrics.get();
+                    case "GET /health/ready" -> readiness.get();
+                    default -> CompletableFuture.completedFuture(answer(method, path, request));
+                };
+        var unused = answer.exceptionally(e -> failed(path, e)).thenAccept(ready -> send(ready, response, callback));
+        return true;
+    }
+
+    private static void send(Answer answer, Response response, Callback callback) {
+        response.setStatus(answer.status());
+        response.getHeaders()
+                .put("Content-Type", answer.contentType())
+                .put("X-Content-Type-Options", "nosniff")
+                .put("Cache-Control", "no-store");
+        if (answer.status() == 401) {
+            response.getHeaders().put("WWW-Authenticate", "Basic realm=\"hereabouts\", charset=\"UTF-8\"");
+        }
+        Content.Sink.write(response, true, answer.body(), callback);
+    }
+
+    private Answer answer(String method, String path, Request request) {
         try {
+            if (method.equals("GET") && path.equals("/health/live")) {
+                return json("live", health.live());
+            }
             Route route = routes.get(method + " " + path);
             if (route != null) {
-                return answer(route, exchange);
+                return answer(route, request);
             }
-            return switch (method + " " + path) {
-                case "GET /metrics" -> new Response(200, PROMETHEUS, registry.scrape());
-                case "GET /health/live" -> json("live", health.live());
-                case "GET /health/ready" -> json("ready", health.ready());
-                default ->
-                    new Response(
-                            method.equals("GET") ? 404 : 405,
-                            TEXT,
-                            "there are /metrics, /health/live, /health/ready"
-                                    + routes.keySet().stream()
-                                            .map(known -> ", " + known)
-                                            .collect(Collectors.joining()) + "\n");
-            };
-        } catch (RuntimeException | JsonProcessingException e) {
-            LOG.error("{} failed", path, e);
-            return new Response(500, TEXT, e + "\n");
+            for (var api : apisByPrefix.entrySet()) {
+                if (path.startsWith(api.getKey())) {
+                    byte[] body = (byte[]) request.getAttribute(BufferingHandler.BODY);
+                    return api.getValue()
+                            .answer(method, path.substring(api.getKey().length()), body);
+                }
+            }
+            String known = routes.keySet().stream().map(each -> ", " + each).collect(Collectors.joining());
+            return new Answer(
+                    method.equals("GET") ? 404 : 405,
+                    TEXT,
+                    "there are /metrics, /health/live, /health/ready" + known + "\n");
+        } catch (RuntimeException | IOException e) {
+            return failed(path, e);
         }
     }
 
-    private Response answer(Route route, HttpExchange exchange) throws JsonProcessingException {
-        if (isFromWebPage(exchange.getRequestHeaders())) {
-            return new Response(
+    private static Answer failed(String path, Throwable failure) {
+        LOG.error("{} failed", path, failure);
+        return new Answer(500, TEXT, failure + "\n");
+    }
+
+    private Answer answer(Route route, Request request) throws JsonProcessingException {
+        if (isFromWebPage(request.getHeaders())) {
+            return new Answer(
                     403, TEXT, "requests of web pages are refused: expected no Origin, and no foreign Host\n");
         }
         try {
-            String query = exchange.getRequestURI().getRawQuery();
+            String query = request.getHttpURI().getQuery();
             Object answer = route.answer(new Route.Request(
                     query == null || query.isEmpty() ? Map.of() : parameters(query),
-                    exchange.getRequestHeaders().getFirst("Authorization"),
-                    exchange.getRemoteAddress().getAddress().getHostAddress()));
+                    request.getHeaders().get("Authorization"),
+                    ((InetSocketAddress) request.getConnectionMetaData().getRemoteSocketAddress())
+                            .getAddress()
+                            .getHostAddress()));
             return answer == null
-                    ? new Response(204, TEXT, "")
-                    : new Response(200, JSON, MAPPER.writeValueAsString(answer) + "\n");
+                    ? new Answer(204, TEXT, "")
+                    : new Answer(200, JSON, MAPPER.writeValueAsString(answer) + "\n");
         } catch (HttpStatusException e) {
-            return new Response(e.status(), TEXT, e.getMessage() + "\n");
+            return new Answer(e.status(), TEXT, e.getMessage() + "\n");
         } catch (IllegalArgumentException e) {
-            return new Response(400, TEXT, e.getMessage() + "\n");
+            return new Answer(400, TEXT, e.getMessage() + "\n");
         } catch (TimeoutException e) {
-            return new Response(503, TEXT, e.getMessage() + "\n");
+            return new Answer(503, TEXT, e.getMessage() + "\n");
         }
     }
 
     /** Browsers send Origin with all but GET and HEAD. A domain name that leads to loopback is DNS rebinding. */
-    private boolean isFromWebPage(Headers headers) {
-        String host = headers.getFirst("Host");
-        return headers.containsKey("Origin")
+    private boolean isFromWebPage(HttpFields headers) {
+        String host = headers.get("Host");
+        return headers.contains("Origin")
                 || (isLoopback
                         && host != null
                         && !LOCAL_OR_LITERAL.matcher(host).matches());
@@ -140,7 +189,7 @@ final class OpsHandler implements HttpHandler {
         return parameters;
     }
 
-    private static Response json(String kind, List<Health> components) {
+    private static Answer json(String kind, List<Health> components) {
         boolean healthy = components.stream().allMatch(Health::isHealthy);
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         body.put(kind, healthy);
@@ -152,6 +201,6 @@ final class OpsHandler implements HttpHandler {
             ArrayNode reasons = entry.putArray("reasons");
             component.reasons().forEach(reasons::add);
         }
-        return new Response(healthy ? 200 : 503, JSON, body + "\n");
+        return new Answer(healthy ? 200 : 503, JSON, body + "\n");
     }
 }

@@ -4,7 +4,10 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Answers one method and path of an {@link OpsEndpoint}. Thread-safe; may take a few seconds. */
+/**
+ * Answers one method and path of an {@link OpsEndpoint}. A route may block for a few seconds if it limits the number of
+ * such requests by {@link Shares}. Thread-safe.
+ */
 @FunctionalInterface
 public interface Route {
 

@@ -2,16 +2,17 @@ package io.hereabouts.schemas.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpExchange;
 import io.hereabouts.schemas.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.ops.OpsEndpoint;
+import io.hereabouts.schemas.ops.PublicApi;
 import io.hereabouts.schemas.record.SchemaIds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
 
@@ -23,12 +24,14 @@ import org.apache.avro.Schema;
 public final class SchemaRegistry {
 
     private static final String PATH = "/registry";
-    private static final int MAX_BODY_BYTES = 64 << 10;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Map<Integer, Schema> schemas = SchemaIds.all();
     private final String topicPrefix;
     private final KafkaPing kafka;
+
+    /** Leaves threads to the health checks while Kafka does not answer. */
+    private final Semaphore listings = new Semaphore(16);
 
     private SchemaRegistry(String topicPrefix, KafkaPing kafka) {
         this.topicPrefix = topicPrefix;
@@ -44,36 +47,25 @@ public final class SchemaRegistry {
         endpoint.mount(PATH, new SchemaRegistry(topics.prefix(), kafka)::handle);
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            int status = 200;
-            Object answer;
-            try {
-                answer = answer(exchange);
-            } catch (RegistryException e) {
-                status = e.code < 1_000 ? e.code : e.code / 100;
-                answer = Map.of("error_code", e.code, "message", String.valueOf(e.getMessage()));
-            }
-            exchange.getResponseHeaders().set("Content-Type", "application/vnd.schemaregistry.v1+json");
-            exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-            if (exchange.getRequestMethod().equals("HEAD")) {
-                exchange.sendResponseHeaders(status, -1);
-            } else {
-                byte[] body = JSON.writeValueAsBytes(answer);
-                exchange.sendResponseHeaders(status, body.length);
-                exchange.getResponseBody().write(body);
-            }
+    private PublicApi.Answer handle(String method, String path, byte[] body) throws IOException {
+        int status = 200;
+        Object answer;
+        try {
+            answer = answer(method, path, body);
+        } catch (RegistryException e) {
+            status = e.code < 1_000 ? e.code : e.code / 100;
+            answer = Map.of("error_code", e.code, "message", String.valueOf(e.getMessage()));
         }
+        return new PublicApi.Answer(status, "application/vnd.schemaregistry.v1+json", JSON.writeValueAsString(answer));
     }
 
-    private Object answer(HttpExchange exchange) throws IOException {
-        String path = exchange.getRequestURI().getPath().substring(PATH.length());
+    private Object answer(String method, String path, byte[] body) throws IOException {
         String[] at = path.split("/+", 0);
         // the segment after one of these words is a value
         String route = String.join("/", at).replaceAll("/(ids|subjects|versions|config|mode)/[^/]+", "/$1/*");
-        return switch (exchange.getRequestMethod()) {
-            case "GET", "HEAD" -> get(route, at);
-            case "POST" -> post(route, at, exchange);
+        return switch (method) {
+            case "GET" -> get(route, at);
+            case "POST" -> post(route, at, body);
             default -> throw readOnly();
         };
     }
@@ -106,15 +98,15 @@ public final class SchemaRegistry {
     }
 
     /** A serializer registers its schema before it writes: that succeeds where it changes nothing. */
-    private Object post(String route, String[] at, HttpExchange exchange) throws IOException {
+    private Object post(String route, String[] at, byte[] body) {
         return switch (route) {
             case "/subjects/*" ->
                 subject(at[2])
-                        .idOf(posted(exchange))
+                        .idOf(posted(body))
                         .map(id -> describe(at[2], id))
                         .orElseThrow(() -> new RegistryException(40403, "Schema not found in subject " + at[2]));
             case "/subjects/*/versions" -> {
-                Schema schema = posted(exchange);
+                Schema schema = posted(body);
                 yield Subject.named(at[2], topicPrefix)
                         .flatMap(subject -> subject.idOf(schema))
                         .map(id -> Map.of("id", id))
@@ -124,10 +116,9 @@ public final class SchemaRegistry {
         };
     }
 
-    private static Schema posted(HttpExchange exchange) throws IOException {
-        byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
-        if (body.length > MAX_BODY_BYTES) {
-            throw new RegistryException(413, "The request body has more than " + MAX_BODY_BYTES + " bytes");
+    private static Schema posted(byte[] body) {
+        if (body.length > PublicApi.MAX_BODY_BYTES) {
+            throw new RegistryException(413, "The request body has more than " + PublicApi.MAX_BODY_BYTES + " bytes");
         }
         JsonNode request;
         try {
@@ -185,6 +176,9 @@ public final class SchemaRegistry {
 
     /** Those whose Kafka topic exists, by name. */
     private Stream<Subject> subjects() {
+        if (!listings.tryAcquire()) {
+            throw new RegistryException(429, "Too many requests are listing the Kafka topics; try again");
+        }
         try {
             return kafka.topicNames().stream()
                     .map(topic -> topic + Subject.SUFFIX)
@@ -195,6 +189,8 @@ public final class SchemaRegistry {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RegistryException(50001, "Cannot list the Kafka topics: the process is stopping");
+        } finally {
+            listings.release();
         }
     }
 

@@ -2,9 +2,11 @@ package io.hereabouts.schemas.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.testkit.process.StalledConnections;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -17,13 +19,16 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OpsEndpointTest {
 
@@ -215,6 +220,17 @@ class OpsEndpointTest {
     }
 
     @Test
+    void shouldRefuseTooManyHeaderFields() throws Exception {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
+            HttpRequest.Builder request = request(endpoint, "/health/live");
+            for (int i = 0; i < 200; i++) {
+                request.header("Field-" + i, "x");
+            }
+            assertThat(send(request).statusCode()).isEqualTo(431);
+        }
+    }
+
+    @Test
     void shouldSayWhichSettingToChangeWhenThePortIsTaken() throws Exception {
         try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
             OpsAddress taken = new OpsAddress("127.0.0.1", endpoint.port());
@@ -228,23 +244,73 @@ class OpsEndpointTest {
                 .hasMessage("http.port is 65536, expected 0 to 65535");
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"G", "POST /metrics HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n{"})
     @Timeout(60)
-    void shouldNotBeHeldUpByClientsThatSendHalfARequest() throws Exception {
-        List<Socket> halves = new ArrayList<>();
-        try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
-            for (int i = 0; i < 8; i++) {
-                Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port());
-                socket.getOutputStream().write("GET /metrics HT".getBytes(StandardCharsets.UTF_8));
-                socket.getOutputStream().flush();
-                halves.add(socket);
-            }
+    void shouldAnswerWhileThousandsOfRequestsAreUnfinished(String beginning) throws Exception {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health);
+                var oldest = new StalledConnections(endpoint.port());
+                var newest = new StalledConnections(endpoint.port())) {
+            oldest.open(2_700, beginning);
+            newest.open(300, beginning);
 
             assertThat(get(endpoint, "/health/live").statusCode()).isEqualTo(200);
-        } finally {
-            for (Socket half : halves) {
-                half.close();
+            assertThat(newest.unanswered()).isEqualTo(300);
+            await().until(() -> oldest.unanswered() + newest.unanswered() <= 2_048);
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldCloseConnectionsWhoseHeadersTakeTooMuchMemory() throws Exception {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health);
+                var small = new StalledConnections(endpoint.port());
+                var large = new StalledConnections(endpoint.port())) {
+            small.open(1, "G");
+            large.open(100, "GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(10_000));
+
+            await().atMost(Duration.ofSeconds(25)).until(() -> large.unanswered() < 50);
+            assertThat(small.unanswered()).isOne();
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldAnswerWhileClientsDoNotReadTheirResponses() throws Exception {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health);
+                var stalled = new StalledConnections(endpoint.port())) {
+            String large = "x".repeat(5 << 20);
+            endpoint.serve("GET", "/large", request -> large);
+            for (int i = 0; i < 20; i++) {
+                stalled.open(1, "GET /large HTTP/1.0\r\n\r\n");
+                await().pollInterval(Duration.ofMillis(5)).until(() -> stalled.unanswered() == 0);
             }
+
+            await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().values())
+                    .noneMatch(stack -> Arrays.toString(stack).matches(".*(OpsHandler|BufferingHandler).*")));
+            assertThat(get(endpoint, "/large").body()).hasSize(large.length() + "''\n".length());
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldAnswerLivenessWhileManyRequestsWaitForReadiness() throws Exception {
+        var readiness = new CompletableFuture<List<String>>();
+        var slow = new ProcessHealth(List.of(), Duration.ofMinutes(5));
+        slow.watch("world", new Scripted() {
+            @Override
+            public List<String> notReady() {
+                return readiness.join();
+            }
+        });
+        try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, slow);
+                var waiting = new StalledConnections(endpoint.port())) {
+            waiting.open(500, "GET /health/ready HTTP/1.0\r\n\r\n");
+
+            assertThat(get(endpoint, "/health/live").statusCode()).isEqualTo(200);
+            assertThat(waiting.unanswered()).isEqualTo(500);
+            readiness.complete(List.of());
+            await().until(() -> waiting.unanswered() == 0);
         }
     }
 

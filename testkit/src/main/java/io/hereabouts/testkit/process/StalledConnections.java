@@ -1,0 +1,54 @@
+package io.hereabouts.testkit.process;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** TCP connections to a port on loopback that send a text, and then neither send nor read. For one thread. */
+public final class StalledConnections implements AutoCloseable {
+
+    private final InetSocketAddress server;
+    private final List<SocketChannel> channels = new ArrayList<>();
+
+    public StalledConnections(int port) {
+        this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+
+    /** Opens further connections. Each sends as much of the text as the kernel takes without waiting. */
+    public void open(int count, String text) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        for (int i = 0; i < count; i++) {
+            SocketChannel channel = SocketChannel.open();
+            channels.add(channel);
+            channel.setOption(StandardSocketOptions.SO_RCVBUF, 1_024).connect(server);
+            channel.configureBlocking(false);
+            channel.write(ByteBuffer.wrap(bytes));
+        }
+    }
+
+    /** Counts the connections that the server has neither closed nor answered. */
+    public long unanswered() {
+        return channels.stream().filter(StalledConnections::isSilent).count();
+    }
+
+    private static boolean isSilent(SocketChannel channel) {
+        try {
+            return channel.socket().getInputStream().available() == 0 && channel.read(ByteBuffer.allocate(1)) == 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (SocketChannel channel : channels) {
+            channel.close();
+        }
+    }
+}
