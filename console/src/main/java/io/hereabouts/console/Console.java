@@ -5,7 +5,10 @@ import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.ops.BoundedConnector;
+import io.hereabouts.schemas.ops.BufferingHandler;
 import io.hereabouts.schemas.ops.HealthCheck;
+import io.hereabouts.schemas.ops.Shares;
 import io.hereabouts.schemas.ops.Started;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
@@ -16,6 +19,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.eclipse.jetty.http.UriCompliance;
@@ -24,6 +28,7 @@ import org.eclipse.jetty.http.UriCompliance;
 public final class Console implements AutoCloseable, HealthCheck {
 
     private static final int MAX_HEADER_BYTES = 64 << 10;
+    private static final int MAX_MQTT_CLIENTS = 32;
 
     private final Started started = new Started();
     private final ConsoleConfig config;
@@ -34,8 +39,8 @@ public final class Console implements AutoCloseable, HealthCheck {
         this.config = config;
         try {
             Logins logins = new Logins(config, authenticator(metrics));
-            LiveClients live = new LiveClients();
-            Gauge.builder("hereabouts.console.clients", live::size).register(metrics);
+            Shares live = new Shares("live streams and publications", MAX_MQTT_CLIENTS, Duration.ZERO);
+            Gauge.builder("hereabouts.console.clients", live::inUse).register(metrics);
             this.server = Javalin.create(javalin -> {
                 configure(javalin, metrics);
                 javalin.routes.before(new SameOrigin(config));
@@ -111,11 +116,13 @@ public final class Console implements AutoCloseable, HealthCheck {
         return new HttpAuthenticator(access, new Audit(clock));
     }
 
-    private static void configure(JavalinConfig javalin, MeterRegistry metrics) {
+    private void configure(JavalinConfig javalin, MeterRegistry metrics) {
         javalin.startup.showJavalinBanner = false;
         javalin.startup.showOldJavalinVersionWarning = false;
         javalin.startup.startupWatcherEnabled = false;
         javalin.jsonMapper(new JavalinJackson(Request.JSON, false));
+        javalin.jetty.addConnector((jetty, http) -> new BoundedConnector(jetty, http, config.host(), config.port()));
+        javalin.jetty.modifyServer(jetty -> jetty.setHandler(new BufferingHandler(Request.MAX_BODY_BYTES)));
         javalin.jetty.modifyHttpConfiguration(http -> {
             http.setRequestHeaderSize(MAX_HEADER_BYTES);
             // ids may have any character, and no decoded path names a file

@@ -14,9 +14,11 @@ import io.hereabouts.bridge.security.Credentials;
 import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.schemas.mqtt.MqttFailures;
 import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.schemas.ops.Shares;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -35,16 +37,15 @@ final class EdgeConnection implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 40;
 
     private final URI edge;
-    private final LiveClients clients;
+    private final Shares.Permit permit;
     private final Request request;
     private final String id;
     private final Mqtt5AsyncClient client;
     private final BlockingQueue<String> end = new LinkedBlockingQueue<>();
     private CompletableFuture<?> connected = new CompletableFuture<>();
 
-    EdgeConnection(ConsoleConfig config, LiveClients clients, Request request) {
+    EdgeConnection(ConsoleConfig config, Shares clients, Request request) {
         this.edge = config.edge();
-        this.clients = clients;
         this.request = request;
         Mqtt5ClientBuilder builder = Mqtt5Client.builder()
                 .serverHost(edge.getHost())
@@ -58,8 +59,9 @@ final class EdgeConnection implements AutoCloseable {
         if (edge.getScheme().startsWith("ws")) {
             builder = builder.webSocketConfig().serverPath(edge.getPath()).applyWebSocketConfig();
         }
-        this.id = clients.acquire(request);
+        this.id = "console-" + UUID.randomUUID();
         this.client = builder.identifier(id).buildAsync();
+        this.permit = clients.acquire(request.caller().owner());
     }
 
     String id() {
@@ -108,7 +110,7 @@ final class EdgeConnection implements AutoCloseable {
     public void close() {
         // also if the CONNACK is yet to come
         var unused = connected.thenCompose(ack -> client.disconnect());
-        clients.release(id);
+        permit.close();
     }
 
     private <T> T await(CompletableFuture<T> answer) throws InterruptedException {

@@ -11,6 +11,7 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.schemas.ops.Shares;
 import io.javalin.http.HandlerType;
 import java.io.IOException;
 import java.time.Instant;
@@ -41,11 +42,11 @@ final class LiveApi {
             @Nullable String location) {}
 
     private final ConsoleConfig config;
-    private final LiveClients clients;
+    private final Shares clients;
     private final Logins logins;
     private final IndexedWorld world;
 
-    LiveApi(ConsoleConfig config, LiveClients clients, Logins logins, IndexedWorld world) {
+    LiveApi(ConsoleConfig config, Shares clients, Logins logins, IndexedWorld world) {
         this.config = config;
         this.clients = clients;
         this.logins = logins;
@@ -58,6 +59,7 @@ final class LiveApi {
     }
 
     private @Nullable Void stream(Request request) {
+        request.caller().require(request.caller().subscribes(), "a grant to subscribe");
         Subscribe asked = request.body(Subscribe.class);
         String filter = Request.required("topicFilter", asked.topicFilter());
         Mqtt5Subscribe subscribe = Mqtt5Subscribe.builder()
@@ -79,6 +81,7 @@ final class LiveApi {
     }
 
     private @Nullable Void publish(Request request) throws InterruptedException {
+        request.caller().require(request.caller().publishes(), "a grant to publish");
         Publish asked = request.body(Publish.class);
         String topic = Request.required("topic", asked.topic());
         Mqtt5Publish publish = Mqtt5Publish.builder()

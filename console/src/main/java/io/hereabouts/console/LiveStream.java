@@ -4,6 +4,7 @@ import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.ops.BufferingHandler;
 import io.hereabouts.schemas.ops.HttpStatusException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,7 +48,7 @@ final class LiveStream {
      */
     void run(EdgeConnection connection, @Nullable String reason, LiveBuffer buffer)
             throws IOException, InterruptedException {
-        request.http().status(200).contentType("application/x-ndjson").header("X-Accel-Buffering", "no");
+        request.http().status(200).contentType("application/x-ndjson").header(BufferingHandler.BUFFERING_HEADER, "no");
         write(new Subscribed("subscribed", connection.id(), reason));
         String end = null;
         for (long tick = 0; end == null; tick++) {

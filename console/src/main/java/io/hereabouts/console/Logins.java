@@ -24,7 +24,7 @@ final class Logins {
 
     private static final int MAX_LOGINS = 10_000;
     private static final int MAX_PER_USER = 20;
-    private static final int MAX_CHARACTERS = 16_384;
+    private static final int MAX_FORM_BYTES = 12 << 10;
     private static final Duration LIFETIME = Duration.ofHours(12);
 
     private record Form(@Nullable String user, @Nullable String password) {}
@@ -54,11 +54,16 @@ final class Logins {
 
     /** @throws HttpStatusException as {@link HttpAuthenticator#authenticate} */
     Request authenticate(Context http) {
-        String authorization = authorization(http);
+        Login login = byCookie.getIfPresent(cookie(http));
         try {
+            if (login != null) {
+                return new Request(
+                        http, authenticator.reauthenticate(login.authorization(), http.ip()), login.authorization());
+            }
+            String authorization = http.header("Authorization");
             return new Request(http, authenticator.authenticate(authorization, http.ip()), authorization);
         } catch (HttpStatusException e) {
-            if (e.status() == 401) {
+            if (e.status() == 401 || e.status() == 403) {
                 // or a page that polls with an old password would lock its address out
                 byCookie.invalidate(cookie(http));
             }
@@ -85,12 +90,9 @@ final class Logins {
     }
 
     private void logIn(Context http) {
-        Form form = Request.body(http, Form.class);
+        Form form = Request.body(http, Form.class, MAX_FORM_BYTES);
         String authorization = HttpAuthenticator.basic(
                 Objects.requireNonNullElse(form.user(), ""), Request.required("password", form.password()));
-        if (authorization.length() > MAX_CHARACTERS) {
-            throw new HttpStatusException(400, "user and password: are too long");
-        }
         Caller caller = authenticator.authenticate(authorization, http.ip());
         byCookie.invalidate(cookie(http));
         setCookie(http, store(new Login(caller.user(), authorization, System.nanoTime())), LIFETIME);

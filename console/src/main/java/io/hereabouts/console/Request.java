@@ -15,11 +15,13 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.ops.BufferingHandler;
 import io.hereabouts.schemas.ops.HttpStatusException;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Objects;
@@ -86,12 +88,12 @@ final class Request {
 
     /** The body as a record. Unknown members are refused; absent ones are null, see {@link #required}. */
     <T> T body(Class<T> type) {
-        return body(http, type);
+        return body(http, type, MAX_BODY_BYTES);
     }
 
-    static <T> T body(Context http, Class<T> type) {
+    static <T> T body(Context http, Class<T> type, int maxBytes) {
         try {
-            return required("body", JSON.readValue(text(http), type));
+            return required("body", JSON.readValue(text(http, maxBytes), type));
         } catch (UnrecognizedPropertyException e) {
             throw new HttpStatusException(
                     400, e.getPropertyName() + ": unknown, expected one of " + e.getKnownPropertyIds());
@@ -109,15 +111,15 @@ final class Request {
     }
 
     /** The body; the limit holds for a chunked one too. */
-    static String text(Context http) {
+    static String text(Context http, int maxBytes) {
+        byte[] body = (byte[]) http.req().getAttribute(BufferingHandler.BODY);
+        if (body.length > maxBytes) {
+            throw new HttpStatusException(413, "body: is larger than " + maxBytes + " bytes");
+        }
         try {
-            byte[] body = http.req().getInputStream().readNBytes(MAX_BODY_BYTES + 1);
-            if (body.length > MAX_BODY_BYTES) {
-                throw new HttpStatusException(413, "body: is larger than " + MAX_BODY_BYTES + " bytes");
-            }
             return UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
-        } catch (IOException e) {
-            throw new HttpStatusException(400, "body: is incomplete or not UTF-8");
+        } catch (CharacterCodingException e) {
+            throw new HttpStatusException(400, "body: is not UTF-8");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.console;
 
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
@@ -8,6 +9,7 @@ import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Stage;
@@ -21,13 +23,13 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.schemas.ops.Shares;
 import io.javalin.http.HandlerType;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import net.sf.geographiclib.Geodesic;
 import net.sf.geographiclib.GeodesicMask;
@@ -45,7 +47,8 @@ final class ResolveApi {
 
     private static final int CIRCLE_SIDES = 90;
     private static final int RESOLUTIONS = 2;
-    private static final int WAIT_SECONDS = 5;
+    private static final int CHECKS = 2;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private record Resolved(long worldVersion, int count, List<String> warnings, List<ResolvedStage> stages) {}
 
@@ -61,7 +64,10 @@ final class ResolveApi {
     private final DescriptorLimits limits;
 
     /** Leaves database connections to a resolver in the same process. */
-    private final Semaphore resolutions = new Semaphore(RESOLUTIONS, true);
+    private final Shares resolutions = new Shares("resolutions", RESOLUTIONS, TIMEOUT);
+
+    /** Leaves processors to an edge in the same process. */
+    private final Shares checks = new Shares("checks of subscriptions", CHECKS, TIMEOUT);
 
     ResolveApi(WorldModel world, IndexedWorld indexed, DescriptorLimits limits) {
         this.world = world;
@@ -70,23 +76,25 @@ final class ResolveApi {
     }
 
     void addTo(Routes routes) {
-        routes.add(HandlerType.POST, "/api/resolve", Permission.READ_WORLD, request -> {
-            NeighborhoodDescriptor descriptor = new DescriptorParser(limits).parse(Request.text(request.http()));
-            return describe(descriptor, resolve(descriptor));
+        routes.add(
+                HandlerType.POST,
+                "/api/resolve",
+                Permission.READ_WORLD,
+                request -> resolutions.call(request.caller().owner(), () -> resolve(request)));
+        routes.addSelfAuthorizing(HandlerType.POST, "/api/constraint", request -> {
+            Caller caller = request.caller();
+            caller.require(
+                    caller.subscribes() || caller.may(Permission.READ_WORLD),
+                    "a grant to subscribe or the permission " + Permission.READ_WORLD);
+            return checks.call(caller.owner(), () -> new Checked(area(request)));
         });
-        routes.addSelfAuthorizing(HandlerType.POST, "/api/constraint", request -> new Checked(area(request)));
     }
 
-    private Resolution resolve(NeighborhoodDescriptor descriptor)
-            throws UnresolvableException, WorldUnavailableException, InterruptedException {
-        if (!resolutions.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
-            throw new HttpStatusException(429, "too many neighborhoods are being resolved, try again later");
-        }
-        try {
-            return world.resolve(descriptor);
-        } finally {
-            resolutions.release();
-        }
+    private Resolved resolve(Request request)
+            throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException {
+        NeighborhoodDescriptor descriptor =
+                new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
+        return describe(descriptor, world.resolve(descriptor));
     }
 
     private Resolved describe(NeighborhoodDescriptor descriptor, Resolution resolution)
@@ -124,11 +132,8 @@ final class ResolveApi {
         return features;
     }
 
-    /** Whoever has logged in may check a subscription, but not read an entity's geometry that way. */
+    /** Whoever may subscribe may check a subscription, but not read an entity's geometry that way. */
     private @Nullable Geometry area(Request request) throws WorldUnavailableException {
-        if (request.caller().user().isEmpty()) {
-            request.caller().require(Permission.READ_WORLD);
-        }
         Asked asked = request.body(Asked.class);
         Optional<Location> location = Request.parsed(
                 "location", () -> Optional.ofNullable(asked.location()).map(GeofenceCodec::readLocation));

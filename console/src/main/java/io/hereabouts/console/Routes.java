@@ -6,10 +6,12 @@ import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.schemas.ops.Shares;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
+import java.time.Duration;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +34,9 @@ final class Routes {
 
     private final RoutesConfig routes;
     private final Logins logins;
+
+    /** Of Javalin's 250 threads, this leaves enough for logins and static files. */
+    private final Shares requests = new Shares("requests", 128, Duration.ZERO);
 
     Routes(RoutesConfig routes, Logins logins) {
         this.routes = routes;
@@ -56,12 +61,16 @@ final class Routes {
         });
     }
 
-    /** Adds an endpoint that anonymous callers reach too: it, or an edge, decides what a caller may do. */
+    /** Adds an endpoint that anonymous callers reach too: it has to authorize them before it parses anything. */
     void addSelfAuthorizing(HandlerType method, String path, Endpoint endpoint) {
         routes.addHttpHandler(method, path, http -> {
-            Object answer = endpoint.answer(logins.authenticate(http.status(204)));
-            if (answer != null) {
-                http.status(200).json(answer);
+            Request request = logins.authenticate(http.status(204));
+            Shares.Permit permit = requests.acquire(request.caller().owner());
+            try (permit) {
+                Object answer = endpoint.answer(request);
+                if (answer != null) {
+                    http.status(200).json(answer);
+                }
             }
         });
     }

@@ -5,16 +5,23 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.MimeTypes;
+import org.jspecify.annotations.Nullable;
 
-/** Serves the page, OpenLayers and the OpenAPI document from the class path, to everybody. No state. */
+/** Serves the page, OpenLayers and the OpenAPI document from the class path, to everybody. Thread-safe. */
 final class StaticFiles {
 
     private static final String OPENLAYERS = "/META-INF/resources/webjars/ol/10.7.0/";
     private static final Pattern FILE = Pattern.compile("[\\w-][\\w/-]*\\.\\w+");
+
+    /** Anybody can ask for these files, so a request must not cost a compression. */
+    private static final Map<String, Resource> LOADED = new ConcurrentHashMap<>();
 
     private StaticFiles() {}
 
@@ -27,18 +34,36 @@ final class StaticFiles {
         routes.get("/*", http -> send(http, "page/", http.path().substring(1)));
     }
 
-    private static void send(Context http, String directory, String file) throws IOException {
-        try (InputStream in =
-                FILE.matcher(file).matches() ? StaticFiles.class.getResourceAsStream(directory + file) : null) {
-            if (in == null) {
-                throw new HttpStatusException(404, "there is no GET " + http.path() + ", see /api/openapi.json");
-            }
-            byte[] content = in.readAllBytes();
-            String type = Objects.requireNonNullElse(MimeTypes.DEFAULTS.getMimeByExtension(file), "text/plain");
-            http.header("Cache-Control", "no-cache")
-                    .header("ETag", "\"" + UUID.nameUUIDFromBytes(content) + "\"")
-                    .contentType(type.startsWith("text/") ? type + ";charset=utf-8" : type)
-                    .result(content);
+    private static void send(Context http, String directory, String file) {
+        Resource resource =
+                FILE.matcher(file).matches() ? LOADED.computeIfAbsent(directory + file, StaticFiles::load) : null;
+        if (resource == null) {
+            throw new HttpStatusException(404, "there is no GET " + http.path() + ", see /api/openapi.json");
+        }
+        String type = Objects.requireNonNullElse(MimeTypes.DEFAULTS.getMimeByExtension(file), "text/plain");
+        http.header("Cache-Control", "no-cache")
+                .header("ETag", resource.etag)
+                .contentType(type.startsWith("text/") ? type + ";charset=utf-8" : type);
+        http.result(Gzip.negotiate(http) ? resource.gzip : resource.plain);
+    }
+
+    private static @Nullable Resource load(String name) {
+        try (InputStream in = StaticFiles.class.getResourceAsStream(name)) {
+            return in == null ? null : new Resource(in.readAllBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static final class Resource {
+        final byte[] plain;
+        final byte[] gzip;
+        final String etag;
+
+        Resource(byte[] content) {
+            this.plain = content;
+            this.gzip = Gzip.compress(content);
+            this.etag = "\"" + UUID.nameUUIDFromBytes(content) + "\"";
         }
     }
 }

@@ -5,17 +5,15 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.ops.Shares;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /api/tiles}: each is encoded and compressed once for a version of the world. Thread-safe. */
@@ -40,8 +38,8 @@ final class TilesApi {
             .build();
 
     /** Leaves processors to an edge in the same process. */
-    private final Semaphore encoders =
-            new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
+    private final Shares encoders =
+            new Shares("tiles", Math.max(1, Runtime.getRuntime().availableProcessors() / 2), Duration.ofSeconds(30));
 
     TilesApi(IndexedWorld world) {
         this.world = world;
@@ -58,26 +56,17 @@ final class TilesApi {
                 "hide",
                 () -> http.queryParams("hide").stream().map(Category::of).collect(Collectors.toSet()));
         WorldIndex index = world.recent();
-        byte[] gzip = compressed.get(new Key(index.version(), tile, hidden), key -> encode(index, key));
-        http.status(200).contentType("application/vnd.mapbox-vector-tile").disableCompression();
-        if (String.valueOf(http.header("Accept-Encoding")).contains("gzip")) {
-            http.header("Content-Encoding", "gzip").result(gzip);
-        } else {
-            http.result(new GZIPInputStream(new ByteArrayInputStream(gzip)));
+        Key key = new Key(index.version(), tile, hidden);
+        byte[] gzip = compressed.getIfPresent(key);
+        if (gzip == null) {
+            gzip = encoders.call(
+                    request.caller().owner(),
+                    () -> compressed.get(key, absent -> Gzip.compress(TileEncoder.encode(index, tile, hidden))));
         }
+        var content = new ByteArrayInputStream(gzip);
+        http.status(200)
+                .contentType("application/vnd.mapbox-vector-tile")
+                .result(Gzip.negotiate(http) ? content : new GZIPInputStream(content));
         return null;
-    }
-
-    private byte[] encode(WorldIndex index, Key key) {
-        var bytes = new ByteArrayOutputStream();
-        encoders.acquireUninterruptibly();
-        try (var gzip = new GZIPOutputStream(bytes)) {
-            gzip.write(TileEncoder.encode(index, key.tile(), key.hidden()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            encoders.release();
-        }
-        return bytes.toByteArray();
     }
 }

@@ -12,6 +12,7 @@ import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.process.StalledConnections;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryFactory;
@@ -207,6 +211,55 @@ class HttpApiIT {
         await().untilAsserted(() -> greedy.expect(403, "POST", "live", "{'topicFilter':'#'}"));
     }
 
+    @Test
+    void shouldServeOthersWhileLoginsAreUnfinished() throws Exception {
+        try (var stalled = new StalledConnections(console.getPort())) {
+            stalled.open(1_500, "POST /api/session HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99\r\n\r\n{");
+
+            assertThatOthersSubscribeAndReceive();
+            assertThat(stalled.unanswered()).isEqualTo(1_500);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldServeOthersWhileClientsDoNotReadTheirResponses() throws Exception {
+        try (var stalled = new StalledConnections(console.getPort())) {
+            stalled.open(300, "GET /ol/ol.js HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(8));
+
+            // sooner than the idle timeout would free a thread
+            await().atMost(Duration.ofSeconds(25)).until(() -> stalled.unanswered() == 0);
+            assertThatOthersSubscribeAndReceive();
+        }
+    }
+
+    @Test
+    void shouldAuthorizeBeforeParsing() throws Exception {
+        ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
+        for (String path : List.of("constraint", "live", "publish", "resolve")) {
+            anonymous.expect(401, "POST", path, "[");
+            as("idle").expect(403, "POST", path, "[");
+        }
+    }
+
+    /** Compiling this pattern never ends in re2j 1.8. */
+    @Test
+    @Timeout(60)
+    void shouldAnswerAContentFilterThatFoldsTheCaseOfARareLetter() throws Exception {
+        String properties = "'properties':{'content-filter':'topic.matches(\\'(?i)\\u1c80\\')'}";
+
+        reader.expect(200, "POST", "constraint", "{" + properties + "}");
+        reader.live("{'topicFilter':'open/d'," + properties + "}").close();
+        assertThatOthersSubscribeAndReceive();
+    }
+
+    private static void assertThatOthersSubscribeAndReceive() throws Exception {
+        try (var stream = reader.live("{'topicFilter':'open/d'}")) {
+            writer.expect(204, "POST", "publish", "{'topic':'open/d','entity':'gate/1','payload':'served'}");
+            reader.line(stream, "served");
+        }
+    }
+
     private static Collection<Geometry> tile(String path) throws Exception {
         return Objects.requireNonNull(MvtReader.loadMvt(
                                 reader.send("GET", "tiles/" + path, "").body(),
@@ -237,7 +290,9 @@ class HttpApiIT {
       greedy: {password: '%1$s', roles: [read]}
       writer: {password: '%1$s', roles: [write]}
       %2$s: {password: '%1$s', roles: [read]}
+      idle: {password: '%1$s', roles: [none]}
     roles:
+      none: {permissions: [write-world]}
       read: {permissions: [read-world], subscribe: [{topics: 'open/#'}]}
       write:
         permissions: [write-world]

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -95,8 +96,21 @@ public final class AccessControl implements AutoCloseable {
         return Authentication.authorize(file.content(), admission);
     }
 
-    Set<Permission> permissions(Admission admission) {
-        return Authentication.permissions(file.content(), admission);
+    List<Role> roles(Admission admission) {
+        return Authentication.definedRoles(file.content(), admission);
+    }
+
+    boolean acceptsTokens() {
+        return file.content().tokens().isPresent();
+    }
+
+    /** Checks a token on the calling thread, so that it does not queue behind passwords. */
+    AuthenticationResult checkNow(Credentials token) {
+        return Authentication.check(file.content(), token);
+    }
+
+    long millis() {
+        return clock.millis();
     }
 
     void countFailure(String address) {

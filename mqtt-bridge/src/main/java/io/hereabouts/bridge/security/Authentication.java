@@ -5,9 +5,9 @@ import io.hereabouts.bridge.security.AuthenticationResult.Denied;
 import io.hereabouts.bridge.security.Policy.User;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,12 +40,11 @@ final class Authentication {
         return roles(policy, admission).filter(policy::hasAny).map(roles -> policy.acl(admission.identity(), roles));
     }
 
-    /** What this policy allows over HTTP to somebody who was admitted earlier. */
-    static Set<Permission> permissions(Policy policy, Admission admission) {
+    /** The roles that this policy gives to somebody who was admitted earlier. */
+    static List<Role> definedRoles(Policy policy, Admission admission) {
         return roles(policy, admission).orElse(Set.of()).stream()
                 .flatMap(name -> Stream.ofNullable(policy.roles().get(name)))
-                .flatMap(role -> role.permissions().stream())
-                .collect(Collectors.toSet());
+                .toList();
     }
 
     private static AuthenticationResult byCertificate(Policy policy, Credentials credentials, String name) {

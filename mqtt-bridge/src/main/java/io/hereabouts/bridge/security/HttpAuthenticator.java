@@ -6,8 +6,11 @@ import io.hereabouts.bridge.security.AuthenticationResult.Denied;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.schemas.ops.Shares;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -15,24 +18,30 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates HTTP requests by the security file as it is at that moment, with the users, tokens and rate limit of
  * MQTT logins. A password is hashed once, and then recognized by a salted digest until the file has another one for its
- * user. Thread-safe.
+ * user.
+ *
+ * <p>Credentials that were verified before stay usable while their address is rate-limited, because all users behind a
+ * proxy have one address. Guesses at a verified password then have a rate limit for its user. Thread-safe.
  */
 public final class HttpAuthenticator {
 
-    private static final int MAX_VERIFIED = 1_000;
+    private static final int MAX_VERIFIED = 10_000;
     private static final int TIMEOUT_SECONDS = 5;
 
     /**
      * Who has sent a request.
      *
      * @param user empty if anonymous
+     * @param subscribes whether one of the caller's roles has a grant to subscribe
+     * @param publishes whether one of the caller's roles has a grant to publish
      */
-    public record Caller(Optional<String> user, Set<Permission> permissions) {
+    public record Caller(Optional<String> user, Set<Permission> permissions, boolean subscribes, boolean publishes) {
 
         public Caller {
             permissions = Set.copyOf(permissions);
@@ -44,18 +53,38 @@ public final class HttpAuthenticator {
 
         /** @throws HttpStatusException without the permission: 401 if anonymous, else 403 */
         public void require(Permission permission) {
-            if (!may(permission)) {
+            require(may(permission), "the permission " + permission);
+        }
+
+        /**
+         * @param needed for the error, such as "a grant to publish"
+         * @throws HttpStatusException unless it is granted: 401 if anonymous, else 403
+         */
+        public void require(boolean granted, String needed) {
+            if (!granted) {
                 throw user.isPresent()
-                        ? new HttpStatusException(403, "user '" + user.get() + "' lacks the permission " + permission)
-                        : new HttpStatusException(401, "credentials with the permission " + permission + " are needed");
+                        ? new HttpStatusException(403, "user '" + user.get() + "' lacks " + needed)
+                        : new HttpStatusException(401, "credentials with " + needed + " are needed");
             }
         }
+
+        /** The caller as an owner of {@link Shares}. All anonymous callers count as one user. */
+        public String owner() {
+            return user.orElse("");
+        }
     }
+
+    private record Verified(String digest, Admission admission) {}
 
     private final Optional<AccessControl> access;
     private final Audit audit;
     private final String salt = UUID.randomUUID().toString();
-    private final LruCache<String, Admission> verified = new LruCache<>(MAX_VERIFIED, (digest, admission) -> 1);
+    private final LruCache<String, Verified> passwordsByUser = new LruCache<>(MAX_VERIFIED, (user, verified) -> 1);
+    private final LruCache<String, Boolean> tokenDigests = new LruCache<>(MAX_VERIFIED, (digest, known) -> 1);
+    private final LoginRateLimiter guessesByUser = new LoginRateLimiter();
+
+    /** Limits the threads of the HTTP server that wait for a check, by address. */
+    private final Shares checks = new Shares("logins", 64, Duration.ZERO);
 
     /** @param access from {@link AccessControl#open}; empty without a security file: everybody may do everything */
     public HttpAuthenticator(Optional<AccessControl> access, Audit audit) {
@@ -111,8 +140,12 @@ public final class HttpAuthenticator {
      *     address, 503 if they cannot be checked now
      */
     public Caller authenticate(@Nullable String authorization, String address) {
+        return authenticate(authorization, address, /* mayBeGuess= */ true);
+    }
+
+    private Caller authenticate(@Nullable String authorization, String address, boolean mayBeGuess) {
         if (access.isEmpty()) {
-            return new Caller(Optional.empty(), Set.of(Permission.values()));
+            return new Caller(Optional.empty(), Set.of(Permission.values()), true, true);
         }
         AccessControl file = access.get();
         if (authorization == null) {
@@ -121,44 +154,94 @@ public final class HttpAuthenticator {
                     new Admission(
                             new Identity("", Optional.empty()), new Admission.Anonymous(), Set.of(), Optional.empty()));
         }
-        // first, or verified passwords could be guessed without limit
-        if (file.isRateLimited(address)) {
+        Credentials credentials = credentials(authorization);
+        String digest = digest(credentials);
+        if (file.acceptsTokens() && isVerifiedToken(digest)) {
+            // a token cannot be guessed, but it may have expired or lost its key
+            return caller(file, admission(file.checkNow(credentials), credentials, address));
+        }
+        boolean isLimited = mayBeGuess && file.isRateLimited(address);
+        Optional<Admission> known = verifiedPassword(credentials.user().orElse(""), digest, isLimited, file.millis())
+                .filter(admission -> file.reauthorize(admission).isPresent());
+        if (known.isPresent()) {
+            return caller(file, known.get());
+        }
+        if (isLimited) {
             throw new HttpStatusException(429, "too many failed logins from this address, try again later");
         }
-        String digest = digest(authorization);
-        Admission admission;
-        synchronized (verified) {
-            admission = verified.get(digest);
-        }
-        if (admission == null || file.reauthorize(admission).isEmpty()) {
-            admission = check(file, credentials(authorization), address, digest);
-        }
-        return caller(file, admission);
+        return caller(file, admission(check(file, credentials, address), credentials, address));
+    }
+
+    /**
+     * As {@link #authenticate(String, String)}, for credentials that the server has kept since a successful login. They
+     * are no guess, so no rate limit applies.
+     */
+    public Caller reauthenticate(String authorization, String address) {
+        return authenticate(authorization, address, /* mayBeGuess= */ false);
     }
 
     private static Caller caller(AccessControl file, Admission admission) {
-        return new Caller(admission.user(), file.permissions(admission));
+        List<Role> roles = file.roles(admission);
+        return new Caller(
+                admission.user(),
+                roles.stream().flatMap(role -> role.permissions().stream()).collect(Collectors.toSet()),
+                roles.stream().anyMatch(role -> !role.subscribe().isEmpty()),
+                roles.stream().anyMatch(role -> !role.publish().isEmpty()));
     }
 
-    private Admission check(AccessControl file, Credentials credentials, String address, String digest) {
+    private synchronized boolean isVerifiedToken(String digest) {
+        return tokenDigests.get(digest) != null;
+    }
+
+    private synchronized Optional<Admission> verifiedPassword(
+            String user, String digest, boolean isAddressLimited, long now) {
+        Verified verified = passwordsByUser.get(user);
+        if (verified == null || (isAddressLimited && guessesByUser.isLimited(user, now))) {
+            return Optional.empty();
+        }
+        if (verified.digest().equals(digest)) {
+            return Optional.of(verified.admission());
+        }
+        if (isAddressLimited) {
+            guessesByUser.failed(user, now);
+        }
+        return Optional.empty();
+    }
+
+    private synchronized void remember(String digest, Admission admission) {
+        if (admission.proof() instanceof Admission.ByPassword) {
+            passwordsByUser.put(admission.user().orElseThrow(), new Verified(digest, admission));
+        } else if (admission.proof() instanceof Admission.ByToken) {
+            tokenDigests.put(digest, true);
+        }
+    }
+
+    private AuthenticationResult check(AccessControl file, Credentials credentials, String address) {
         var busy = new Denied("busy", ReasonCode.SERVER_UNAVAILABLE, "too many logins, try again later", "");
         var outcome = new CompletableFuture<AuthenticationResult>();
         Consumer<AuthenticationResult> checked = answer -> {
             // also after the timeout, or an overloaded machine would never admit its operator
-            if (answer instanceof Admitted admitted && admitted.admission().proof() instanceof Admission.ByPassword) {
-                synchronized (verified) {
-                    verified.put(digest, admitted.admission());
-                }
+            if (answer instanceof Admitted admitted) {
+                remember(digest(credentials), admitted.admission());
             }
             outcome.complete(answer);
         };
-        if (!file.check(credentials, address, checked)) {
+        try {
+            return checks.call(address, () -> {
+                if (!file.check(credentials, address, checked)) {
+                    throw new HttpStatusException(503, busy.text());
+                }
+                return outcome.completeOnTimeout(busy, TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join();
+            });
+        } catch (HttpStatusException notChecked) {
             // it was a guess at the verified passwords all the same
             file.countFailure(address);
-            outcome.complete(busy);
+            return busy;
         }
-        AuthenticationResult result = outcome.completeOnTimeout(busy, TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .join();
+    }
+
+    private Admission admission(AuthenticationResult result, Credentials credentials, String address) {
         if (result instanceof Denied denied) {
             audit.denied("http", "", credentials.user().orElse(""), address, denied.reason(), denied.detail());
             throw switch (denied.code()) {
@@ -178,7 +261,7 @@ public final class HttpAuthenticator {
         }
     }
 
-    private String digest(String authorization) {
-        return Sha256.hex(salt + authorization);
+    private String digest(Credentials credentials) {
+        return Sha256.hex(salt + new String(credentials.password().orElseThrow(), StandardCharsets.UTF_8));
     }
 }
