@@ -9,6 +9,7 @@ import io.hereabouts.bridge.admin.EdgeClient;
 import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.bridge.diagnostics.Diagnosis;
+import io.hereabouts.bridge.diagnostics.Disclosure;
 import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.bridge.diagnostics.Paging;
 import io.hereabouts.model.entity.EntityId;
@@ -17,12 +18,13 @@ import io.hereabouts.schemas.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.ops.EdgeSummary;
 import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.schemas.ops.Shares;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +42,7 @@ final class OperationsApi implements AutoCloseable {
     private final TopicFollower leases;
 
     /** An explanation reads whole Kafka topics. */
-    private final Semaphore explaining = new Semaphore(2);
+    private final Shares explaining = new Shares("explanations", 2, Duration.ofSeconds(5));
 
     private volatile List<EdgeClient> edges = List.of();
 
@@ -121,19 +123,16 @@ final class OperationsApi implements AutoCloseable {
                 .or(() -> Optional.ofNullable(diagnosis.deviceRule()).map(RuleReport::entity))
                 .map(id -> Request.parsed("entity", () -> EntityId.of(id)))
                 .orElse(null);
-        if (!explaining.tryAcquire()) {
-            throw new HttpStatusException(503, "other explanations are under way, try again");
-        }
-        try {
+        Shares.Permit permit = explaining.acquire(request.caller().owner());
+        try (permit) {
             return Map.of(
                     "subscriptions",
-                    Explanation.of(stack, client, entity, topic, Clock.systemUTC()).stream()
+                    Explanation.of(stack, client, entity, topic, Clock.systemUTC(), Disclosure.to(request.caller()))
+                            .stream()
                             .map(path -> diagnosis.complete(path).orElse(path))
                             .toList());
         } catch (TimeoutException e) {
             throw new HttpStatusException(503, "Kafka: " + e.getMessage());
-        } finally {
-            explaining.release();
         }
     }
 

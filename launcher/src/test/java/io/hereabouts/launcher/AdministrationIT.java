@@ -31,13 +31,20 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's operations API, on two edges with a security file. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AdministrationIT {
+
+    private static final String AREA = """
+            {"stages": [{"references": ["zone/1"], "moving": true}]}""";
 
     private final Started started = new Started();
     private final HttpClient http = HttpClient.newHttpClient();
@@ -55,11 +62,17 @@ class AdministrationIT {
                 users:
                   root: {password: '%1$s', roles: [device, operator]}
                   ann: {password: '%1$s', roles: [device]}
+                  eve: {password: '%1$s', roles: [confined]}
+                  map: {password: '%1$s', roles: [confined, surveyor]}
+                neighborhoods:
+                  area: %2$s
                 roles:
+                  confined: {subscribe: [{topics: 'cars/#', within: {neighborhoods: [area]}}]}
+                  surveyor: {permissions: [read-world, write-world]}
                   operator: {permissions: [administer]}
                   device: {relays: true, publish: [{topics: '#', about: anything}], subscribe: [{topics: '#'}]}
                 """
-                        .formatted(BcryptFunction.getInstance(4).hash("secret").getResult()));
+                        .formatted(BcryptFunction.getInstance(4).hash("secret").getResult(), AREA));
         Map<String, String> settings = new HashMap<>(Map.of(
                 "data",
                 directory.resolve("a").toString(),
@@ -94,6 +107,13 @@ class AdministrationIT {
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(
                         () -> assertThat(get("edges").findValuesAsText("state")).containsExactly("ready", "ready"));
+        as("map")
+                .expect(
+                        200,
+                        "PUT",
+                        "entities/zone%2F1",
+                        "{'type':'Feature','categories':['zone'],'geometry':{'type':'Polygon',"
+                                + "'coordinates':[[[0,0],[0.01,0],[0.01,0.01],[0,0.01],[0,0]]]}}");
     }
 
     @AfterAll
@@ -179,6 +199,94 @@ class AdministrationIT {
 
         await().untilAsserted(() -> assertThat(explain(200, "own").toString()).contains("payload > 2 is false"));
         explain(403, "foreign");
+    }
+
+    @Test
+    void shouldRevealNeitherLastFixesNorTheWorldByInventedLocations() throws Exception {
+        for (String user : List.of("eve", "map")) {
+            client(first, user, user)
+                    .connect()
+                    .subscribe(
+                            "cars/#",
+                            AT_LEAST_ONCE,
+                            "neighborhood",
+                            AREA,
+                            "neighborhood-id",
+                            "area",
+                            "detect",
+                            "cross");
+        }
+        client(first, "car", "ann")
+                .connect()
+                .publish("cars/1", AT_LEAST_ONCE, "x", "entity", "car/1", "location", "POINT (-0.04 0.005)");
+        String beyond = "0.05+0.005";
+        String beside = "-0.05+0.005";
+        String inside = "0.005+0.005";
+
+        await().untilAsserted(() -> assertThat(probe("root", "eve", beyond)).contains("causes the event cross"));
+        assertThat(probe("map", "map", beyond)).isEqualTo(probe("map", "map", beside));
+        assertThat(probe("map", "map", inside)).contains("is inside");
+        assertThat(probe("eve", "eve", beyond))
+                .isEqualTo(probe("eve", "eve", beside))
+                .isEqualTo(probe("eve", "eve", inside));
+    }
+
+    @Test
+    void shouldExplainMembershipOnlyToThoseWhoMayReadTheWorld() throws Exception {
+        client(first, "surveying", "ann")
+                .connect()
+                .subscribe(
+                        "t",
+                        AT_LEAST_ONCE,
+                        "neighborhood",
+                        "{\"stages\": [{\"references\": [\"zone/1\"], \"categories\": [\"zone\"]}]}");
+        String question = "{'client':'surveying','topic':'t','entity':'zone/1'}";
+
+        assertThat(as("root").expect(200, "POST", "explain", question).toString())
+                .contains("in the neighborhood");
+        assertThat(as("ann").expect(200, "POST", "explain", question).toString())
+                .contains("read-world")
+                .doesNotContain("in the neighborhood", "size", "offset", "no filter");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // the other tests log in from the same address
+    void shouldServeWhoIsLoggedInWhileOthersAtTheAddressFailToLogIn() throws Exception {
+        String cookie = as("root")
+                .send("POST", "session", "{'user':'root','password':'secret'}")
+                .headers()
+                .firstValue("Set-Cookie")
+                .orElseThrow()
+                .split(";", 2)[0];
+        ApiClient browser = new ApiClient(URI.create("http://127.0.0.1:" + console), "Cookie", cookie);
+        ApiClient script = as("root");
+        for (int i = 0; i < 5; i++) {
+            failUntilLimited(console, "GET /api/edges");
+            browser.expect(200, "GET", "edges", "");
+            script.expect(200, "GET", "edges", "");
+            failUntilLimited(secondHttp, "GET /edge");
+            browser.expect(200, "GET", "edges", "");
+        }
+        browser.expect(204, "POST", "publish", "{'topic':'t'}");
+    }
+
+    private void failUntilLimited(int port, String request) {
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> status(port, request, "mallory") == 429);
+    }
+
+    /** The first edge's checks of a fix of the car, without the location that was asked for. */
+    private String probe(String user, String client, String lonLat) throws Exception {
+        URI url = URI.create("http://127.0.0.1:%s/clients?id=%s&topic=cars/1&entity=car/1&location=POINT+(%s)"
+                .formatted(firstHttp, client, lonLat));
+        String answer = http.send(
+                        HttpRequest.newBuilder(url)
+                                .header("Authorization", HttpAuthenticator.basic(user, "secret"))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body();
+        return answer.substring(answer.indexOf("checks")).replaceAll("POINT \\(.*?\\)", "");
     }
 
     private JsonNode explain(int status, String client) throws Exception {

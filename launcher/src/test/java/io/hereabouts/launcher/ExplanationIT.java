@@ -2,6 +2,7 @@ package io.hereabouts.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.diagnostics.Disclosure;
 import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.bridge.diagnostics.Explanation.Step;
 import io.hereabouts.model.entity.EntityId;
@@ -94,7 +95,8 @@ class ExplanationIT {
                         "car",
                         EntityId.of("zone/1"),
                         null,
-                        clock)
+                        clock,
+                        Disclosure.ALL)
                 .get(0)
                 .steps()
                 .stream()

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.diagnostics.Disclosure;
 import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
@@ -407,7 +408,8 @@ class SharedSubscriptionIT {
                 client,
                 EntityId.of(entity),
                 TopicName.parse("real/x"),
-                Clock.systemUTC());
+                Clock.systemUTC(),
+                Disclosure.ALL);
         assertThat(paths).hasSize(1);
         return paths.get(0).steps().stream()
                 .filter(step -> step.text().contains("of group g"))

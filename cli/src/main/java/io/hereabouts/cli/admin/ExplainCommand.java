@@ -3,6 +3,7 @@ package io.hereabouts.cli.admin;
 import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.bridge.diagnostics.Diagnosis;
+import io.hereabouts.bridge.diagnostics.Disclosure;
 import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.bridge.diagnostics.Explanation.Path;
 import io.hereabouts.bridge.diagnostics.Explanation.Step;
@@ -102,7 +103,7 @@ public final class ExplainCommand implements Callable<Integer> {
         try {
             Explanation.Stack stack = new Explanation.Stack(
                     wiring.kafka(), wiring.topics(), settings.router().edgeTimeout());
-            paths = Explanation.of(stack, client, about, name, Clock.systemUTC());
+            paths = Explanation.of(stack, client, about, name, Clock.systemUTC(), Disclosure.ALL);
         } catch (TimeoutException e) {
             throw new FailedException("Kafka at " + wiring.kafka().bootstrapServers() + ": " + e.getMessage());
         }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.admin;
 
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.diagnostics.Diagnosis;
+import io.hereabouts.bridge.diagnostics.Disclosure;
 import io.hereabouts.bridge.diagnostics.Paging;
 import io.hereabouts.bridge.diagnostics.Paging.Page;
 import io.hereabouts.bridge.relay.FieldEdges;
@@ -22,6 +23,7 @@ import io.hereabouts.schemas.ops.EdgeSummary;
 import io.hereabouts.schemas.ops.HttpStatusException;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.Route;
+import io.hereabouts.schemas.ops.Shares;
 import io.hereabouts.schemas.ops.SubscriptionInfo;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +58,7 @@ public final class EdgeRoutes {
     private final Optional<FieldEdges> fieldEdges;
 
     /** Leaves some of the endpoint's threads to the health checks. */
-    private final Semaphore answering = new Semaphore(12);
+    private final Shares answering = new Shares("requests", 24, Duration.ZERO);
 
     public EdgeRoutes(
             EdgeRuntime runtime,
@@ -91,14 +92,13 @@ public final class EdgeRoutes {
             if (!request.parameters().getOrDefault("edge", id.value()).equals(id.value())) {
                 throw new HttpStatusException(421, "edge " + id + " answers at its address; see http.host");
             }
-            if (!answering.tryAcquire()) {
-                throw new HttpStatusException(503, "too many requests are under way, try again");
+            Caller caller = authenticator.authenticate(request.authorization(), request.address());
+            if (caller.user().isEmpty()) {
+                caller.require(Permission.ADMINISTER);
             }
-            try {
-                return handler.answer(
-                        authenticator.authenticate(request.authorization(), request.address()), request.parameters());
-            } finally {
-                answering.release();
+            Shares.Permit permit = answering.acquire(caller.owner());
+            try (permit) {
+                return handler.answer(caller, request.parameters());
             }
         };
     }
@@ -143,7 +143,8 @@ public final class EdgeRoutes {
     private Page<SubscriptionInfo> subscriptions(Caller caller, Map<String, String> query) {
         String client = query.get("client");
         requireOwnOrAdminister(caller, Optional.ofNullable(client).flatMap(sessions.directory()::find));
-        return clients.subscriptions(client, Paging.parse(query.get("offset"), query.get("limit")));
+        return clients.subscriptions(
+                client, Paging.parse(query.get("offset"), query.get("limit")), Disclosure.to(caller));
     }
 
     private Diagnosis client(Caller caller, Map<String, String> query) {
@@ -152,7 +153,7 @@ public final class EdgeRoutes {
         requireOwnOrAdminister(caller, session);
         Map<String, String> publication = new HashMap<>(query);
         publication.keySet().retainAll(OF_PUBLICATION);
-        return clients.diagnose(session.orElseThrow(() -> unknown(client)), publication);
+        return clients.diagnose(session.orElseThrow(() -> unknown(client)), publication, Disclosure.to(caller));
     }
 
     /** Does not reveal whether somebody else's client exists. */

@@ -86,7 +86,7 @@ public final class ClientReports {
     }
 
     /** The subscriptions of one client, or of all for null, by client id. */
-    public Paging.Page<SubscriptionInfo> subscriptions(@Nullable String client, Paging paging) {
+    public Paging.Page<SubscriptionInfo> subscriptions(@Nullable String client, Paging paging, Disclosure disclosure) {
         List<String> clients = client == null
                 ? sessions.all().map(SessionDirectory.Entry::client).toList()
                 : List.of(client);
@@ -97,7 +97,7 @@ public final class ClientReports {
             Paging part = paging.within(total, counts.get(i));
             total += counts.get(i);
             if (part.limit() > 0) {
-                part.of(served(clients.get(i))).forEach(served -> items.add(info(served)));
+                part.of(served(clients.get(i))).forEach(served -> items.add(info(served, disclosure)));
             }
         }
         return new Paging.Page<>(total, items);
@@ -110,7 +110,7 @@ public final class ClientReports {
      *     empty for no checks
      * @throws IllegalArgumentException naming the one that is wrong
      */
-    public Diagnosis diagnose(SessionDirectory.Entry session, Map<String, String> publication) {
+    public Diagnosis diagnose(SessionDirectory.Entry session, Map<String, String> publication, Disclosure disclosure) {
         ByteBuffer payload = StandardCharsets.UTF_8.encode(publication.getOrDefault("payload", ""));
         Optional<RuleReport> rule = Optional.ofNullable(publication.get("topic"))
                 .map(TopicName::parse)
@@ -122,7 +122,7 @@ public final class ClientReports {
         return new Diagnosis(
                 inSlices(List.of(session), this::info).get(0),
                 rule.orElse(null),
-                all.isEmpty() ? List.of() : check(session.client(), Probe.of(all)));
+                all.isEmpty() ? List.of() : check(session.client(), Probe.of(all), disclosure));
     }
 
     private <T, R> List<R> inSlices(List<T> all, Function<T, R> onLoop) {
@@ -161,27 +161,39 @@ public final class ClientReports {
     }
 
     /** The checks of a publication for each of the client's subscriptions, named as {@link Explanation} does. */
-    private List<Explanation.Path> check(String client, Probe probe) {
-        return Futures.await(
+    private List<Explanation.Path> check(String client, Probe probe, Disclosure disclosure) {
+        record Checked(Subscription subscription, List<Explanation.Step> steps) {}
+        List<Checked> checked = Futures.await(
                 loop.query(() -> subscriptions.table().ofClient(client).stream()
                         .filter(Subscription::isRouted)
-                        .map(each -> new Explanation.Path(
-                                Explanation.name(each, subscriptions.edge()),
+                        .map(each -> new Checked(
+                                each,
                                 probe.check(
                                         each,
                                         subscriptions.table(),
-                                        outboxes.fanOut().events())))
+                                        outboxes.fanOut().events(),
+                                        disclosure)))
                         .toList()),
                 TIMEOUT,
                 "check a publication");
+        List<Explanation.Path> paths = new ArrayList<>();
+        for (Checked each : checked) {
+            List<Explanation.Step> steps = new ArrayList<>(each.steps());
+            steps.addAll(probe.checkContent(each.subscription().constraint()));
+            paths.add(new Explanation.Path(Explanation.name(each.subscription(), subscriptions.edge()), steps));
+        }
+        return paths;
     }
 
-    private static SubscriptionInfo info(Served served) {
+    private static SubscriptionInfo info(Served served, Disclosure disclosure) {
         Subscription of = served.subscription();
         boolean waits = of.isRouted() && !served.waitingFor().equals("nothing");
+        // the details name the partitions in which the neighborhood has members
+        String pending =
+                disclosure == Disclosure.OWN ? "the resolver or a router has not answered" : served.waitingFor();
         String waitingFor = of.constraint().isSuspended()
                 ? "it is suspended after a change of devices.file"
-                : waits ? served.waitingFor() : null;
+                : waits ? pending : null;
         return new SubscriptionInfo(
                 of.client(),
                 of.subscribed().text(),

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.diagnostics;
 
+import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.model.entity.EntityId;
@@ -71,7 +72,13 @@ public final class Explanation {
      * @param holds whether it is met
      * @param text what there is, or what is missing
      */
-    public record Step(boolean holds, String text) {}
+    public record Step(boolean holds, String text) {
+
+        /** Stands for a check whose result the caller may not know. */
+        static Step unchecked(String what, Permission needed) {
+            return new Step(false, "checking " + what + " needs the permission " + needed);
+        }
+    }
 
     /**
      * The conditions for one subscription.
@@ -130,19 +137,24 @@ public final class Explanation {
      * @throws TimeoutException if Kafka does not answer, or refuses to
      */
     public static List<Path> of(
-            Stack stack, String client, @Nullable EntityId entity, @Nullable TopicName topic, Clock clock)
+            Stack stack,
+            String client,
+            @Nullable EntityId entity,
+            @Nullable TopicName topic,
+            Clock clock,
+            Disclosure disclosure)
             throws InterruptedException, TimeoutException {
         try {
             TopicCatalogue now = stack.topics()
                     .at(GenerationsTopic.read(stack.kafka(), stack.topics(), TIMEOUT)
                             .published());
-            return new Explanation(stack, now, entity, topic, clock).explain(client);
+            return new Explanation(stack, now, entity, topic, clock).explain(client, disclosure);
         } catch (KafkaException | ExecutionException e) {
             throw (TimeoutException) new TimeoutException(e.getMessage()).initCause(e);
         }
     }
 
-    private List<Path> explain(String client) throws InterruptedException, ExecutionException {
+    private List<Path> explain(String client, Disclosure disclosure) throws InterruptedException, ExecutionException {
         SessionRegistry sessions = SessionRegistry.read(kafka, topics, client::equals);
         StoredClaim owner = sessions.owner(client).orElse(null);
         List<Subscription> subscriptions = owner == null
@@ -189,16 +201,11 @@ public final class Explanation {
                     interests.containsKey(text(Keys.interest(interest)))
                             ? new Step(true, "its edge has asked for it")
                             : new Step(false, "its edge has not asked the resolver for it"));
-            if (interest.neighborhood().hasMembers()) {
-                steps.add(member(applicable.get(text(Keys.slice(interest.neighborhood())))));
-            }
-            ConsumerRecord<byte[], byte[]> filter = applicable.get(text(Keys.filterInterest(interest)));
-            steps.add(
-                    filter == null
-                            ? new Step(false, "there is no filter for it in " + filters)
-                            : router.applied(filter.offset()));
-            if (interest.isShared() && entity != null) {
-                steps.add(chosen(entity, interest, applicable.values(), edges));
+            if (interest.neighborhood().hasMembers() && disclosure == Disclosure.OWN) {
+                // the filters too show in which partitions the neighborhood has members
+                steps.add(Step.unchecked("its neighborhood", Permission.READ_WORLD));
+            } else {
+                steps.addAll(filterSteps(interest, applicable, router, edges));
             }
             steps.add(router.routes());
             if (!subscription.constraint().digest().isEmpty()
@@ -208,6 +215,26 @@ public final class Explanation {
             paths.add(new Path(name(subscription, edge), steps));
         }
         return paths;
+    }
+
+    private List<Step> filterSteps(
+            Interest interest,
+            Map<String, ConsumerRecord<byte[], byte[]>> applicable,
+            Router router,
+            EdgeRegistry edges) {
+        List<Step> steps = new ArrayList<>();
+        if (interest.neighborhood().hasMembers()) {
+            steps.add(member(applicable.get(text(Keys.slice(interest.neighborhood())))));
+        }
+        ConsumerRecord<byte[], byte[]> filter = applicable.get(text(Keys.filterInterest(interest)));
+        steps.add(
+                filter == null
+                        ? new Step(false, "there is no filter for it in " + filters)
+                        : router.applied(filter.offset()));
+        if (interest.isShared() && entity != null) {
+            steps.add(chosen(entity, interest, applicable.values(), edges));
+        }
+        return steps;
     }
 
     static String name(Subscription subscription, EdgeId edge) {

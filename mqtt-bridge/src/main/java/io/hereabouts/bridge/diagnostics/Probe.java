@@ -4,6 +4,7 @@ import io.hereabouts.bridge.delivery.MessageFences;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.event.Fix;
 import io.hereabouts.bridge.filter.ContentFilter;
+import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -23,8 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A publication that is not sent, but explained: the checks that only the subscriber's edge can make. They say whether
- * a client is inside a geofence, and never where it is. Immutable.
+ * A publication that is not sent, but explained: the checks that only the subscriber's edge can make. Not thread-safe.
  */
 record Probe(
         String entity, long time, @Nullable Location location, @Nullable Area geofence, ContentFilter.Input content) {
@@ -59,24 +59,31 @@ record Probe(
         }
     }
 
-    /** For the edge's thread. */
-    List<Explanation.Step> check(Subscription subscription, SubscriptionTable table, Events events) {
+    /** Checks all but the content filter, on the edge's thread. */
+    List<Explanation.Step> check(
+            Subscription subscription, SubscriptionTable table, Events events, Disclosure disclosure) {
         List<Explanation.Step> steps = new ArrayList<>();
         Constraint constraint = subscription.constraint();
         if (constraint.isSuspended()) {
             return List.of(new Explanation.Step(false, "it is suspended; the edge's log says why"));
         }
-        if (constraint.geofence() != null) {
+        if (constraint.geofence() instanceof Geofence.OfEntity && disclosure == Disclosure.OWN) {
+            steps.add(Explanation.Step.unchecked("its geofence", Permission.READ_WORLD));
+        } else if (constraint.geofence() != null) {
             steps.add(covers(constraint.geofence(), table.geofenceOf(subscription)));
         }
-        if (constraint.moving() != null) {
+        if (constraint.moving() != null && disclosure == Disclosure.OWN) {
+            steps.add(Explanation.Step.unchecked("its moving stage", Permission.READ_WORLD));
+        } else if (constraint.moving() != null) {
             Area area = table.resolvedArea(constraint.moving());
             steps.add(
                     area == null
                             ? new Explanation.Step(false, "the resolver has not sent the area of its moving stage")
                             : isIn(area, "moving stage"));
         }
-        if (constraint.detection() != null && location != null && table.areaOf(subscription) != null) {
+        if (constraint.detection() != null && disclosure != Disclosure.ALL) {
+            steps.add(Explanation.Step.unchecked("its events against earlier fixes", Permission.ADMINISTER));
+        } else if (constraint.detection() != null && location != null && table.areaOf(subscription) != null) {
             // being outside is no obstacle to an exit
             steps.replaceAll(step -> new Explanation.Step(true, step.text()));
             steps.add(causes(
@@ -90,7 +97,13 @@ record Probe(
                             ? "the client has no location, and the message has a geofence"
                             : "the client is " + (inside ? "inside" : "outside") + " the message's geofence"));
         }
-        if (constraint.contentFilter() != null) {
+        return steps;
+    }
+
+    /** Checks the content filter. The caller chooses filter and payload, so this must not run on the edge's thread. */
+    List<Explanation.Step> checkContent(Constraint constraint) {
+        List<Explanation.Step> steps = new ArrayList<>();
+        if (constraint.contentFilter() != null && !constraint.isSuspended()) {
             ContentFilter.Verdict verdict = content.test(constraint.contentFilter());
             steps.add(new Explanation.Step(
                     verdict == ContentFilter.Verdict.TRUE,
