@@ -2,6 +2,7 @@ package io.hereabouts.launcher;
 
 import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +15,7 @@ import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.ProcessHealth;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Http;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -67,7 +69,7 @@ class AdministrationIT {
                 neighborhoods:
                   area: %2$s
                 roles:
-                  confined: {subscribe: [{topics: 'cars/#', within: {neighborhoods: [area]}}]}
+                  confined: {subscribe: [{topics: 'cars/#', within: {neighborhoods: [area]}, geofences: true}]}
                   surveyor: {permissions: [read-world, write-world]}
                   operator: {permissions: [administer]}
                   device: {relays: true, publish: [{topics: '#', about: anything}], subscribe: [{topics: '#'}]}
@@ -229,6 +231,17 @@ class AdministrationIT {
         assertThat(probe("eve", "eve", beyond))
                 .isEqualTo(probe("eve", "eve", beside))
                 .isEqualTo(probe("eve", "eve", inside));
+    }
+
+    @Test
+    void shouldRefuseEventsThatTestFixesOutsideTheGrantedArea() {
+        MqttTestClient spy = client(first, "spy", "eve").connect();
+
+        Map.of("hysteresis", "4000", "content-filter", "payload.lon > 0.04")
+                .forEach((name, value) -> assertThatThrownBy(() -> spy.subscribe(
+                                "cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "detect", "exit", name, value))
+                        .satisfies(refusal -> assertThat(Ack.of(refusal).code()).isEqualTo(0x87)));
+        spy.subscribe("cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "detect", "exit", "geofence", "CIRCLE (0 0, 99)");
     }
 
     @Test

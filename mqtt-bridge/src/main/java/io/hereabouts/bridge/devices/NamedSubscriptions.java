@@ -126,7 +126,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         } else if (served.isShared() && (wanted.detection() != null || wanted.geofence() instanceof Geofence.Around)) {
             suspend(served, "AROUND and detect cannot be shared", service);
         } else if (!security.maySubscribe(
-                acl, filter.topicFilter(), filter.named().descriptor(), wanted.revealsLocations())) {
+                acl, filter.topicFilter(), filter.named().descriptor(), wanted)) {
             suspend(served, "not authorized", service);
         } else {
             replace(served, wanted, service);

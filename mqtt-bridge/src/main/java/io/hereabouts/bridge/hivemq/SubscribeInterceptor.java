@@ -130,8 +130,8 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     named,
                     runtime.config().names(),
                     connection,
-                    (filter, neighborhood, geofence) ->
-                            security.maySubscribe(connection.acl(), filter, neighborhood, geofence));
+                    (filter, neighborhood, constraint) ->
+                            security.maySubscribe(connection.acl(), filter, neighborhood, constraint));
         }
 
         @Override

@@ -6,6 +6,7 @@ import com.hivemq.extension.sdk.api.packets.subscribe.SubscribePacket;
 import io.hereabouts.bridge.devices.NamedFilter;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -43,7 +44,7 @@ final class SubscribeRules {
 
     /** Whether the security file grants the client a subscription; the neighborhood is empty for a plain one. */
     interface Granted {
-        boolean test(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence);
+        boolean test(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, Constraint constraint);
     }
 
     /** About what any SUBSCRIBE costs an edge; only what takes longer counts against the client. */
@@ -190,7 +191,7 @@ final class SubscribeRules {
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                     names.detect() + ": events follow one session, and cannot be shared");
         }
-        if (!granted.test(inner, neighborhood, valid.constraint().revealsLocations())) {
+        if (!granted.test(inner, neighborhood, valid.constraint())) {
             return new Refuse(
                     "not_authorized",
                     ReasonCode.NOT_AUTHORIZED,
@@ -199,7 +200,10 @@ final class SubscribeRules {
                                     ? " in this neighborhood"
                                     : geofence == null ? " without a neighborhood" : "")
                             + (valid.constraint().moving() == null ? "" : " with a moving stage")
-                            + (geofence == null ? "" : " with a geofence"));
+                            + (geofence == null ? "" : " with a geofence")
+                            + (valid.constraint().testsFixesOutside()
+                                    ? " with events that have a content filter or a wide hysteresis"
+                                    : ""));
         }
         // HiveMQ grants a plain shared subscription no more than QoS 1
         boolean isDowngraded =

@@ -99,6 +99,19 @@ public final class Acl {
     }
 
     /**
+     * Whether the client's events may depend on fixes outside the neighborhood's moving stage, if it has one. That needs
+     * a grant that lets the client choose the area, because a grant that names the neighborhood ends at its border.
+     */
+    boolean mayTestFixesOutside(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood) {
+        return neighborhood.flatMap(NeighborhoodDescriptor::movingStage).isEmpty()
+                || subscribing.stream()
+                        .anyMatch(grant -> grant.geofences()
+                                && grant.isOwnMovingStage(neighborhood)
+                                && grant.within().covers(neighborhood)
+                                && grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)));
+    }
+
+    /**
      * Identifies a user with this ACL, also in later runs of the edge: SHA-256 in hex digits. It does not depend on the
      * order of grants in the security file or on the names of roles.
      *

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.security;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
@@ -121,7 +122,13 @@ public final class Security {
 
     /** As {@link #mayPublish}, for a subscription; the neighborhood is empty for a plain one. */
     public boolean maySubscribe(
-            Optional<Acl> acl, TopicFilter filter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence) {
-        return access.isEmpty() || (acl.isPresent() && acl.get().maySubscribe(filter, neighborhood, geofence));
+            Optional<Acl> acl,
+            TopicFilter filter,
+            Optional<NeighborhoodDescriptor> neighborhood,
+            Constraint constraint) {
+        return access.isEmpty()
+                || (acl.isPresent()
+                        && acl.get().maySubscribe(filter, neighborhood, constraint.revealsLocations())
+                        && (!constraint.testsFixesOutside() || acl.get().mayTestFixesOutside(filter, neighborhood)));
     }
 }

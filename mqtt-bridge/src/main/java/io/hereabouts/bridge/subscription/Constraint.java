@@ -150,9 +150,13 @@ public record Constraint(@Nullable Name id, NeighborhoodId neighborhood, String 
      * a wide hysteresis or a content filter.
      */
     public boolean revealsLocations() {
+        return geofence() != null || testsFixesOutside();
+    }
+
+    /** Whether its events depend on the distance or the content of fixes that are outside its area. */
+    public boolean testsFixesOutside() {
         Detection events = detection();
-        return geofence() != null
-                || (events != null && (contentFilter() != null || events.hysteresis() > Detection.DEFAULT_HYSTERESIS));
+        return events != null && (contentFilter() != null || events.hysteresis() > Detection.DEFAULT_HYSTERESIS);
     }
 
     /** Whether it tests the location of a publication, by a geofence or a moving stage. */
