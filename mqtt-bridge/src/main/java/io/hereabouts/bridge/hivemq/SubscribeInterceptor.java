@@ -133,8 +133,8 @@ final class SubscribeInterceptor implements ClientInterceptor {
                     named,
                     runtime.config().names(),
                     connection,
-                    (filter, neighborhood, geofence) ->
-                            security.maySubscribe(connection.acl(), filter, neighborhood, geofence));
+                    (filter, neighborhood, constraint) ->
+                            security.maySubscribe(connection.acl(), filter, neighborhood, constraint));
         }
 
         @Override

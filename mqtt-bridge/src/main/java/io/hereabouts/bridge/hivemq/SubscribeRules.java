@@ -6,6 +6,7 @@ import com.hivemq.extension.sdk.api.packets.subscribe.SubscribePacket;
 import io.hereabouts.bridge.devices.NamedFilter;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -43,7 +44,7 @@ final class SubscribeRules {
 
     /** Whether the security file grants the client a subscription; the neighborhood is empty for a plain one. */
     interface Granted {
-        boolean test(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence);
+        boolean test(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, Constraint constraint);
     }
 
     /** About what any SUBSCRIBE costs an edge; only what takes longer counts against the client. */
@@ -115,7 +116,9 @@ final class SubscribeRules {
             return constraints.parse(properties::getAllForName);
         }
         boolean hasGeofence = properties.getFirst(names.geofence()).isPresent();
-        List<String> filters = packet.getSubscriptions().stream().map(each -> each.getTopicFilter()).toList();
+        List<String> filters = packet.getSubscriptions().stream()
+                .map(each -> each.getTopicFilter())
+                .toList();
         if (filters.stream().noneMatch(filter -> hasGrantOn(filter, hasGeofence))) {
             return new ConstraintParser.Invalid(
                     "not_authorized",
@@ -137,7 +140,8 @@ final class SubscribeRules {
     private boolean hasGrantOn(String filter, boolean hasGeofence) {
         return connection
                 .acl()
-                .map(acl -> acl.hasSubscribeGrantOn(SubscribedFilter.parse(filter).topicFilter(), hasGeofence))
+                .map(acl ->
+                        acl.hasSubscribeGrantOn(SubscribedFilter.parse(filter).topicFilter(), hasGeofence))
                 .orElse(true);
     }
 
@@ -177,7 +181,8 @@ final class SubscribeRules {
                             + HiddenTopics.STATUS + " without $share");
         }
         // A subscription to status topics needs no grant.
-        if (constraint instanceof ConstraintParser.Invalid invalid && !(status && invalid.code() == ReasonCode.NOT_AUTHORIZED)) {
+        if (constraint instanceof ConstraintParser.Invalid invalid
+                && !(status && invalid.code() == ReasonCode.NOT_AUTHORIZED)) {
             return new Refuse(invalid.reason(), invalid.code(), invalid.text());
         }
         int levels = inner.levels();
@@ -208,7 +213,7 @@ final class SubscribeRules {
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                     names.detect() + ": events follow one session, and cannot be shared");
         }
-        if (!granted.test(inner, neighborhood, valid.constraint().revealsLocations())) {
+        if (!granted.test(inner, neighborhood, valid.constraint())) {
             return new Refuse(
                     "not_authorized",
                     ReasonCode.NOT_AUTHORIZED,
@@ -217,7 +222,10 @@ final class SubscribeRules {
                                     ? " in this neighborhood"
                                     : geofence == null ? " without a neighborhood" : "")
                             + (valid.constraint().moving() == null ? "" : " with a moving stage")
-                            + (geofence == null ? "" : " with a geofence"));
+                            + (geofence == null ? "" : " with a geofence")
+                            + (valid.constraint().testsFixesOutside()
+                                    ? " with events that have a content filter or a wide hysteresis"
+                                    : ""));
         }
         // HiveMQ grants a plain shared subscription no more than QoS 1
         boolean isDowngraded =

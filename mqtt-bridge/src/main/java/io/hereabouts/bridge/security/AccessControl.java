@@ -162,8 +162,21 @@ public final class AccessControl implements AutoCloseable {
         return file.content().mayInspect(admission, neighborhood);
     }
 
-    Set<Permission> permissions(Admission admission) {
-        return Authentication.permissions(file.content(), admission);
+    List<Role> roles(Admission admission) {
+        return Authentication.definedRoles(file.content(), admission);
+    }
+
+    boolean acceptsTokens() {
+        return file.content().tokens().isPresent();
+    }
+
+    /** Checks a token on the calling thread, so that it does not queue behind passwords. */
+    AuthenticationResult checkNow(Credentials token) {
+        return Authentication.check(file.content(), token);
+    }
+
+    long millis() {
+        return clock.millis();
     }
 
     void countFailure(String address) {

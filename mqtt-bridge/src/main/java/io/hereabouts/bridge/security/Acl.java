@@ -101,7 +101,21 @@ public final class Acl {
         boolean membersOnly = relays && topicFilter.equals(HiddenTopics.ACCESS);
         return subscribing.stream()
                 .filter(grant -> grant.geofences() || !geofence)
-                .filter(grant -> membersOnly || grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)));
+                .filter(grant -> membersOnly
+                        || grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)));
+    }
+
+    /**
+     * Whether the client's events may depend on fixes outside the neighborhood's moving stage, if it has one. That needs
+     * a grant that lets the client choose the area, because a grant that names the neighborhood ends at its border.
+     */
+    boolean mayTestFixesOutside(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood) {
+        return neighborhood.flatMap(NeighborhoodDescriptor::movingStage).isEmpty()
+                || subscribing.stream()
+                        .anyMatch(grant -> grant.geofences()
+                                && grant.isOwnMovingStage(neighborhood)
+                                && grant.within().covers(neighborhood)
+                                && grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)));
     }
 
     /**

@@ -5,7 +5,6 @@ import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.KeySourceException;
-import com.nimbusds.jose.RemoteKeySourceException;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jose.jwk.JWKSelector;
@@ -20,6 +19,7 @@ import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.hereabouts.model.text.Sha256;
+import io.hereabouts.schemas.ops.Urls;
 import java.nio.file.Path;
 import java.security.Key;
 import java.text.ParseException;
@@ -208,10 +208,9 @@ final class TokenRules {
                 throw new RefusedTokenException("claim '" + wanted.claims().userClaim() + "' is no text");
             }
             return new Claims(name, words(claims.getClaims()), expires, fingerprint(SignedJWT.parse(token)));
-        } catch (RemoteKeySourceException e) {
-            throw new KeysUnavailableException(wanted.keys() + ": " + e.getMessage());
         } catch (KeySourceException e) {
-            throw new KeysUnavailableException(wanted.keys() + ": " + e.getMessage());
+            String keys = wanted.keys();
+            throw new KeysUnavailableException((keys + ": " + e.getMessage()).replace(keys, Urls.withoutSecrets(keys)));
         } catch (BadJOSEException | JOSEException | ParseException | IllegalArgumentException e) {
             throw new RefusedTokenException(String.valueOf(e.getMessage()));
         }

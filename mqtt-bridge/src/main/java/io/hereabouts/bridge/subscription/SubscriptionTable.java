@@ -302,8 +302,8 @@ public final class SubscriptionTable {
 
     private void account(Subscription subscription, int sign) {
         long delta = sign * subscription.bytes();
-            memory.add(userOf.apply(subscription.client()), delta);
-            bytesOf.merge(subscription.client(), delta, (a, b) -> a + b == 0 ? null : a + b);
+        memory.add(userOf.apply(subscription.client()), delta);
+        bytesOf.merge(subscription.client(), delta, (a, b) -> a + b == 0 ? null : a + b);
     }
 
     /** Visits all subscriptions. */

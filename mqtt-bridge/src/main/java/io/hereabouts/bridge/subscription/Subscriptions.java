@@ -48,8 +48,8 @@ public final class Subscriptions {
     private static final long MAX_CLIENT_BYTES = 32L << 20;
 
     static final long MAX_BYTES = 256L << 20;
-    private static final String EDGE_FULL = "the edge's subscriptions would take more than "
-            + (MAX_BYTES >> 20) + " MiB, or than the user's share of that";
+    private static final String EDGE_FULL = "the edge's subscriptions would take more than " + (MAX_BYTES >> 20)
+            + " MiB, or than the user's share of that";
 
     private final EdgeId edge;
     private final SessionTable sessions;
@@ -152,16 +152,14 @@ public final class Subscriptions {
     private Optional<String> reserveMemory(PendingSubscription pendingSubscription) {
         Subscription wanted = pendingSubscription.wanted;
         Subscription replaced = table.get(wanted.key());
-        long more = wanted.bytes()
-                - (replaced == null ? 0 : replaced.bytes());
+        long more = wanted.bytes() - (replaced == null ? 0 : replaced.bytes());
         if (more <= 0) {
             return Optional.empty();
         }
         // the topic filters of one SUBSCRIBE are pending together
         long own = more + table.bytes(wanted.client()) + pendingBytes.getOrDefault(wanted.client(), 0L);
         if (own > MAX_CLIENT_BYTES) {
-            return Optional.of("the client's subscriptions would take more than "
-                    + (MAX_CLIENT_BYTES >> 20) + " MiB");
+            return Optional.of("the client's subscriptions would take more than " + (MAX_CLIENT_BYTES >> 20) + " MiB");
         }
         if (!table.memory.tryAdd(sessions.userOf(wanted.client()), more)) {
             return Optional.of(EDGE_FULL);

@@ -393,7 +393,9 @@ class SubscriptionsTest {
         assertThat(log).last().isEqualTo("ready other");
 
         IntStream.range(0, 1_400).forEach(i -> subscriptions.removeClient("c" + i));
-        assertThat(subscriptions.table().bytes()).isEqualTo(plain("first", "a").bytes() + plain("other", "a").with(large).bytes());
+        assertThat(subscriptions.table().bytes())
+                .isEqualTo(plain("first", "a").bytes()
+                        + plain("other", "a").with(large).bytes());
     }
 
     @Test
