@@ -53,7 +53,7 @@ record Feature(
                 ? PhysicalEntity.NO_GEOMETRY
                 : Request.parsed(
                                 "geometry",
-                                () -> ValidatedGeometry.of(GeometryCodec.readGeoJson(feature.get("geometry")), false))
+                                () -> ValidatedGeometry.ofSent(GeometryCodec.readGeoJson(feature.get("geometry"))))
                         .geometry();
         // the second is where an export has them
         JsonNode categories =

@@ -28,6 +28,7 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -563,6 +564,25 @@ class GeofenceIT {
                         .functionCounter()
                         .count())
                 .isEqualTo(unmatched + 20);
+    }
+
+    @Test
+    void shouldRefuseGeometriesThatAreTooComplexAndServeOtherClients() {
+        MqttTestClient attacker = client(stack.east, "attacker");
+        String band = HostileGeometries.bandWithCrossingHoles(860);
+        String zigzag = "{\"stages\":[{\"references\":[{\"wkt\":\"" + HostileGeometries.zigzag(2_200)
+                + "\"}],\"categories\":[\"zone\"],\"where\":{\"relation\":\"crosses\"}}]}";
+
+        assertThat(List.of(
+                        subscribe(attacker, topic, "neighborhood", zigzag),
+                        subscribe(attacker, topic, "geofence", band),
+                        attacker.publishAsync(MqttPackets.message(topic, QOS_1, "", "geofence", band))
+                                .join()))
+                .allMatch(ack -> ack.code() == 0x83 && ack.reason().contains("too complex"));
+
+        MqttTestClient other = subscriber("other", "neighborhood", TwoEdges.neighborhood());
+        publisher.publish(topic, QOS_1, "served", "entity", TwoEdges.neighbor());
+        await().until(() -> other.payloads().contains("served"));
     }
 
     Stream<Arguments> refusedSubscriptions() {

@@ -11,6 +11,7 @@ import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -112,6 +113,22 @@ class HttpApiIT {
         reader.expect(404, "GET", path, "");
         assertThat(tile("1/1/0")).hasSize(1);
         assertThat(reader.send("GET", "entities/gate/1", "").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void shouldRefuseGeometriesThatAreTooComplex() throws Exception {
+        String zigzag = HostileGeometries.zigzag(2_200);
+        String descriptor = "{'stages':[{'references':[{'wkt':'" + zigzag + "'}],'categories':['gate']}]}";
+        String positions = zigzag.replace(",", "],[")
+                .replace(' ', ',')
+                .replace("LINESTRING(", "[[")
+                .replace(")", "]]");
+        String feature = "{'type':'Feature','categories':['gate'],'geometry':{'type':'LineString','coordinates':"
+                + positions + "}}";
+
+        assertThat(reader.expect(400, "POST", "resolve", descriptor).toString()).contains("too complex");
+        assertThat(writer.expect(400, "PUT", "entities/bad", feature).toString())
+                .contains("too complex");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.hereabouts.model.entity;
 
+import io.hereabouts.model.cost.NodingCost;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,7 +36,8 @@ import org.locationtech.jts.operation.overlayng.OverlayNGRobust;
  * that reading makes no sense, as in a band or a polar cap: if the line would turn back on itself along the meridian,
  * if nothing but that meridian would be left of a ring or a parallel, or if a simple ring would no longer close.
  *
- * <p>A geometry that is already cut is left as it is. No state.
+ * <p>A geometry that is already cut is left as it is. Rings whose {@link NodingCost} is too high may be refused with an
+ * {@link IllegalArgumentException}. No state.
  */
 public final class Antimeridian {
 
@@ -121,13 +123,16 @@ public final class Antimeridian {
         if (isOpenRing(line, turns)) {
             double[] asDrawn = turns(positions, end -> true);
             if (!isOpenRing(line, asDrawn)
-                    && line.getFactory()
-                            .createLinearRing(turned(positions, asDrawn))
-                            .isSimple()) {
+                    && isSimple(line.getFactory().createLinearRing(turned(positions, asDrawn)))) {
                 return asDrawn;
             }
         }
         return turns;
+    }
+
+    private static boolean isSimple(LinearRing ring) {
+        NodingCost.requireCheapNoding(ring);
+        return ring.isSimple();
     }
 
     private static boolean isOpenRing(LineString line, double[] turns) {
@@ -215,16 +220,25 @@ public final class Antimeridian {
         if (rings.stream().allMatch(ring -> box.covers(ring.getEnvelopeInternal()))
                 || rings.stream()
                         .map(Geometry::getEnvelopeInternal)
-                        .anyMatch(ring -> ring.getMinY() < box.getMinY() || ring.getMaxY() > box.getMaxY())
-                || !rings.stream().allMatch(Geometry::isValid)) {
+                        .anyMatch(ring -> ring.getMinY() < box.getMinY() || ring.getMaxY() > box.getMaxY())) {
             return band;
         }
         List<Geometry> holes = new ArrayList<>();
         for (double turn : new double[] {0, WHOLE, -WHOLE}) {
             AffineTransformation move = AffineTransformation.translationInstance(turn, 0);
-            rings.stream().skip(1).map(move::transform).forEach(holes::add);
+            rings.stream()
+                    .skip(1)
+                    .map(move::transform)
+                    .filter(hole -> box.intersects(hole.getEnvelopeInternal()))
+                    .forEach(holes::add);
         }
-        return OverlayNGRobust.overlay(shell, OverlayNGRobust.union(holes), OverlayNG.DIFFERENCE);
+        Geometry notches = band.getFactory().createMultiPolygon(holes.toArray(Polygon[]::new));
+        NodingCost.requireCheapOverlay(band.getFactory().createGeometryCollection(new Geometry[] {shell, notches}));
+        if (!shell.isValid() || !holes.stream().allMatch(Geometry::isValid)) {
+            return band;
+        }
+        return OverlayNGRobust.overlay(
+                shell, notches.isValid() ? notches : OverlayNGRobust.union(holes), OverlayNG.DIFFERENCE);
     }
 
     private static Coordinate[] unrolled(LineString line, boolean asItIs) {
@@ -253,6 +267,22 @@ public final class Antimeridian {
             }
         }
         return hole;
+    }
+
+    /** The number of sides of an unrolled geometry that lead from one copy of the world into another. */
+    static int crossings(Geometry unrolled) {
+        int crossings = 0;
+        for (int part = 0; part < unrolled.getNumGeometries(); part++) {
+            for (LineString line : lines(unrolled.getGeometryN(part))) {
+                for (int i = 1; i < line.getNumPoints(); i++) {
+                    double from = line.getCoordinateN(i - 1).x;
+                    double to = line.getCoordinateN(i).x;
+                    // mirrored too, so that a position on the antimeridian counts from both sides
+                    crossings += world(from) != world(to) || world(-from) != world(-to) ? 1 : 0;
+                }
+            }
+        }
+        return crossings;
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.hereabouts.model.entity;
 
+import io.hereabouts.model.cost.NodingCost;
+import io.hereabouts.model.cost.WorkBudget;
 import java.util.Arrays;
 import java.util.Optional;
 import org.locationtech.jts.geom.Coordinate;
@@ -20,6 +22,9 @@ public final class GeometryRules {
     /** Degrees that are taken for 0: about a tenth of a nanometre. */
     private static final double EPSILON = 1e-15;
 
+    /** Each crossing of the antimeridian can add a part, which an overlay has to build. */
+    private static final int MAX_CUTS = 200;
+
     private GeometryRules() {}
 
     /**
@@ -27,31 +32,39 @@ public final class GeometryRules {
      * that equal ones have equal text.
      *
      * @param sent is changed
-     * @throws IllegalArgumentException with its {@link #problem}
+     * @throws IllegalArgumentException with its {@link #problem}, or if its {@link NodingCost} is too high
      */
     public static Geometry canonical(Geometry sent) {
         sent.apply((CoordinateFilter) c -> c.setCoordinate(new CoordinateXY(snapToZero(c.x), snapToZero(c.y))));
         sent.geometryChanged();
+        WorkBudget cuts = WorkBudget.UNLIMITED.limitedTo(
+                MAX_CUTS, "geometry is too complex: it crosses the antimeridian more than " + MAX_CUTS + " times");
         try {
-            Geometry geometry = cut(Antimeridian.snapped(sent));
+            Geometry geometry = cut(Antimeridian.snapped(sent), cuts);
+            refuse(problemOfPositions(geometry));
+            // The normalized form is checked, so that the outcome is the same when a stored geometry is read again.
+            Geometry normalized = geometry.norm();
+            NodingCost.requireCheapNoding(normalized);
             refuse(problem(geometry));
-            return geometry.norm();
+            return normalized;
         } catch (TopologyException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
     /** A collection part by part. */
-    private static Geometry cut(Geometry geometry) {
+    private static Geometry cut(Geometry geometry, WorkBudget cuts) {
         if (geometry.getClass() == GeometryCollection.class) {
             Geometry[] parts = new Geometry[geometry.getNumGeometries()];
-            Arrays.setAll(parts, i -> cut(geometry.getGeometryN(i)));
+            Arrays.setAll(parts, i -> cut(geometry.getGeometryN(i), cuts));
             return geometry.getFactory().createGeometryCollection(parts);
         }
         if (!Antimeridian.isUncut(geometry)) {
             return geometry;
         }
         Geometry unrolled = Antimeridian.unrolled(geometry);
+        cuts.spend(Antimeridian.crossings(unrolled));
+        NodingCost.requireCheapNoding(unrolled);
         refuse(invalidity(unrolled));
         return Antimeridian.cut(unrolled);
     }
@@ -69,6 +82,10 @@ public final class GeometryRules {
 
     /** What is wrong with the geometry, in words that name the place, or empty. */
     public static Optional<String> problem(Geometry geometry) {
+        return problemOfPositions(geometry).or(() -> invalidity(geometry)).or(() -> problemOfParts(geometry));
+    }
+
+    private static Optional<String> problemOfPositions(Geometry geometry) {
         if (geometry.isEmpty()) {
             return Optional.of("geometry is EMPTY");
         }
@@ -80,7 +97,7 @@ public final class GeometryRules {
                 return Optional.of("coordinate " + c.x + " " + c.y + " is outside lon -180..180, lat -90..90");
             }
         }
-        return invalidity(geometry).or(() -> problemOfParts(geometry));
+        return Optional.empty();
     }
 
     /** What is wrong with the topology alone, wherever the geometry lies, or empty. */

@@ -1,5 +1,6 @@
 package io.hereabouts.model.geofence;
 
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geometry.GeodesicProximity;
 import io.hereabouts.model.geometry.NearBoxes;
 import java.util.List;
@@ -20,6 +21,9 @@ public record Circle(Location center, double metres) implements Area {
 
     /** Metres; above the rounding of a distance, so that the border is inside. */
     private static final double ROUNDING = 1e-6;
+
+    private static final int CHORD_STEPS = 10;
+    private static final int GEODESIC_STEPS = 200;
 
     /** @throws IllegalArgumentException if the radius is negative or not finite */
     public Circle {
@@ -49,14 +53,20 @@ public record Circle(Location center, double metres) implements Area {
     }
 
     @Override
-    public boolean isNear(Location location, double margin) {
-        return new Circle(center, metres + margin).covers(location);
+    public boolean covers(Location location, WorkBudget budget) {
+        budget.spend(isCheap() ? CHORD_STEPS : GEODESIC_STEPS);
+        return covers(location);
     }
 
     @Override
-    public boolean isCrossedBy(Location from, Location to) {
+    public boolean isNear(Location location, double margin, WorkBudget budget) {
+        return new Circle(center, metres + margin).covers(location, budget);
+    }
+
+    @Override
+    public boolean isCrossedBy(Location from, Location to, WorkBudget budget) {
         GeodesicProximity proximity = new GeodesicProximity(center.point());
-        return from.lineTo(to).stream().anyMatch(line -> proximity.isWithin(line, metres + ROUNDING));
+        return from.lineTo(to).stream().anyMatch(line -> proximity.isWithin(line, metres + ROUNDING, budget));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.hereabouts.model.geofence;
 
+import io.hereabouts.model.cost.WorkBudget;
 import java.util.List;
 import org.locationtech.jts.geom.Envelope;
 
@@ -7,18 +8,18 @@ import org.locationtech.jts.geom.Envelope;
 public record Intersection(Area first, Area second) implements Area {
 
     @Override
-    public boolean covers(Location location) {
-        return first.covers(location) && second.covers(location);
+    public boolean covers(Location location, WorkBudget budget) {
+        return first.covers(location, budget) && second.covers(location, budget);
     }
 
     @Override
-    public boolean isNear(Location location, double metres) {
-        return first.isNear(location, metres) && second.isNear(location, metres);
+    public boolean isNear(Location location, double metres, WorkBudget budget) {
+        return first.isNear(location, metres, budget) && second.isNear(location, metres, budget);
     }
 
     @Override
-    public boolean isCrossedBy(Location from, Location to) {
-        return LineSearch.meets(this, from, to);
+    public boolean isCrossedBy(Location from, Location to, WorkBudget budget) {
+        return LineSearch.meets(this, from, to, budget);
     }
 
     /** Those of the smaller one. */

@@ -1,5 +1,6 @@
 package io.hereabouts.model.geofence;
 
+import io.hereabouts.model.cost.WorkBudget;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.locationtech.jts.geom.Coordinate;
@@ -19,7 +20,7 @@ final class LineSearch {
     private LineSearch() {}
 
     /** See {@link Area#isCrossedBy}. */
-    static boolean meets(Area area, Location from, Location to) {
+    static boolean meets(Area area, Location from, Location to, WorkBudget budget) {
         double east = Math.IEEEremainder(to.lon() - from.lon(), 360);
         Deque<LineSegment> parts = new ArrayDeque<>();
         parts.add(new LineSegment(from.lon(), from.lat(), from.lon() + east, to.lat()));
@@ -27,15 +28,15 @@ final class LineSearch {
             LineSegment part = parts.remove();
             Coordinate middle = part.midPoint();
             Location location = new Location(Math.IEEEremainder(middle.x, 360), middle.y);
-            if (area.covers(location)) {
+            if (area.covers(location, budget)) {
                 return true;
             }
             double half = part.getLength() * METRES_PER_DEGREE / 2;
-            if (half > MIN_METRES && area.isNear(location, half)) {
+            if (half > MIN_METRES && area.isNear(location, half, budget)) {
                 parts.add(new LineSegment(part.p0, middle));
                 parts.add(new LineSegment(middle, part.p1));
             }
         }
-        return area.covers(from) || area.covers(to);
+        return area.covers(from, budget) || area.covers(to, budget);
     }
 }

@@ -1,18 +1,22 @@
 package io.hereabouts.model.geofence;
 
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Antimeridian;
 import io.hereabouts.model.geometry.PreparedReference;
 import io.hereabouts.model.neighborhood.Condition;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.algorithm.locate.IndexedPointInAreaLocator;
 import org.locationtech.jts.algorithm.locate.PointOnGeometryLocator;
+import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.CoordinateXY;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryCollection;
 import org.locationtech.jts.geom.Polygonal;
+import org.locationtech.jts.geom.util.LinearComponentExtracter;
 
 /**
  * One or more polygons, with holes, whose edges are straight in lon/lat (RFC 7946 §3.1.1). 180° and -180° are one
@@ -20,7 +24,10 @@ import org.locationtech.jts.geom.Polygonal;
  */
 public final class Polygons implements Area {
 
+    private static final int STEPS_PER_TEST = 20;
+
     private final Geometry geometry;
+    private final int segmentsAtOneLatitude;
 
     /** One for each part of a collection, since those may overlap. */
     private final List<PointOnGeometryLocator> parts = new ArrayList<>(1);
@@ -36,6 +43,7 @@ public final class Polygons implements Area {
     public Polygons(Geometry geometry) {
         index(geometry);
         this.geometry = geometry;
+        this.segmentsAtOneLatitude = segmentsAtOneLatitude(geometry);
         this.boxes = boxes(geometry);
         this.prepared = new PreparedReference(geometry);
     }
@@ -70,6 +78,35 @@ public final class Polygons implements Area {
         return List.of(west, east);
     }
 
+    /** The most segments that one parallel meets. A test of a location has to look at all of these. */
+    public int segmentsAtOneLatitude() {
+        return segmentsAtOneLatitude;
+    }
+
+    private static int segmentsAtOneLatitude(Geometry geometry) {
+        double[] souths = new double[geometry.getNumPoints()];
+        double[] norths = new double[souths.length];
+        int segments = 0;
+        for (Object ring : LinearComponentExtracter.getLines(geometry)) {
+            Coordinate[] positions = ((Geometry) ring).getCoordinates();
+            for (int i = 1; i < positions.length; i++) {
+                souths[segments] = Math.min(positions[i - 1].y, positions[i].y);
+                norths[segments++] = Math.max(positions[i - 1].y, positions[i].y);
+            }
+        }
+        Arrays.sort(souths, 0, segments);
+        Arrays.sort(norths, 0, segments);
+        int most = 0;
+        int ended = 0;
+        for (int begun = 1; begun <= segments; begun++) {
+            while (norths[ended] < souths[begun - 1]) {
+                ended++;
+            }
+            most = Math.max(most, begun - ended);
+        }
+        return most;
+    }
+
     /** Not to be changed. */
     public Geometry geometry() {
         return geometry;
@@ -79,6 +116,12 @@ public final class Polygons implements Area {
     public boolean covers(Location location) {
         return covers(location.lon(), location.lat())
                 || (Math.abs(location.lon()) == 180 && covers(-location.lon(), location.lat()));
+    }
+
+    @Override
+    public boolean covers(Location location, WorkBudget budget) {
+        budget.spend(STEPS_PER_TEST + 2L * (parts.size() + segmentsAtOneLatitude));
+        return covers(location);
     }
 
     private boolean covers(double lon, double lat) {
@@ -92,13 +135,13 @@ public final class Polygons implements Area {
     }
 
     @Override
-    public synchronized boolean isNear(Location location, double metres) {
-        return covers(location) || (metres > 0 && prepared.isOutlineWithin(location.point(), metres));
+    public synchronized boolean isNear(Location location, double metres, WorkBudget budget) {
+        return covers(location, budget) || (metres > 0 && prepared.isOutlineWithin(location.point(), metres, budget));
     }
 
     @Override
-    public synchronized boolean isCrossedBy(Location from, Location to) {
-        return from.lineTo(to).stream().anyMatch(line -> prepared.satisfies(line, Condition.INTERSECTS));
+    public synchronized boolean isCrossedBy(Location from, Location to, WorkBudget budget) {
+        return from.lineTo(to).stream().anyMatch(line -> prepared.satisfies(line, Condition.INTERSECTS, budget));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.hereabouts.model.geofence;
 
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geometry.PreparedStage;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Quantifier;
@@ -60,30 +61,26 @@ public final class StageArea implements Area {
     }
 
     @Override
-    public synchronized boolean covers(Location location) {
+    public synchronized boolean covers(Location location, WorkBudget budget) {
         if (!location.equals(last)) {
-            coversLast = holdsFor(location.point());
+            coversLast = prepared.holds(location.point(), budget);
             last = location;
         }
         return coversLast;
     }
 
-    private boolean holdsFor(Geometry candidate) {
-        return prepared.holds(candidate.getEnvelopeInternal(), reference -> reference.satisfies(candidate, where));
+    @Override
+    public synchronized boolean isNear(Location location, double metres, WorkBudget budget) {
+        return covers(location, budget) || (metres > 0 && prepared.mayHoldNear(location.point(), metres, budget));
     }
 
     @Override
-    public synchronized boolean isNear(Location location, double metres) {
-        return covers(location) || (metres > 0 && prepared.mayHoldNear(location.point(), metres));
-    }
-
-    @Override
-    public synchronized boolean isCrossedBy(Location from, Location to) {
+    public synchronized boolean isCrossedBy(Location from, Location to, WorkBudget budget) {
         return (match == Quantifier.ANY
                         && where instanceof Condition.Related related
                         && OF_LINES_TOO.contains(related.relation()))
-                ? from.lineTo(to).stream().anyMatch(this::holdsFor)
-                : LineSearch.meets(this, from, to);
+                ? from.lineTo(to).stream().anyMatch(line -> prepared.holds(line, budget))
+                : LineSearch.meets(this, from, to, budget);
     }
 
     @Override

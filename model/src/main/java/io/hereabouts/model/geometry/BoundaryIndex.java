@@ -1,5 +1,6 @@
 package io.hereabouts.model.geometry;
 
+import io.hereabouts.model.cost.WorkBudget;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class BoundaryIndex {
     @SuppressWarnings("ArrayRecordComponent") // runs are never compared
     private record Run(Coordinate[] ring, int first, int last) {}
 
-    /** @param location of all of the box, as {@link #locate(Geometry)} means it */
+    /** @param location of all of the box, as {@link #locate(Geometry, WorkBudget)} means it */
     private record Cell(Envelope box, int location) {}
 
     private final HPRtree runs = new HPRtree();
@@ -71,18 +72,18 @@ final class BoundaryIndex {
      * Where all of a geometry is: {@link Location#INTERIOR} or {@link Location#EXTERIOR}; {@link Location#BOUNDARY} if
      * the boundary meets its bounding box, so that it may be anywhere.
      */
-    int locate(Geometry geometry) {
+    int locate(Geometry geometry, WorkBudget budget) {
         Envelope box = geometry.getEnvelopeInternal();
         if (++located > LOCATED_WITHOUT_GRID) {
-            Cell cell = cellNearest(box.getMinX(), box.getMinY());
+            Cell cell = cellNearest(box.getMinX(), box.getMinY(), budget);
             if (cell.location != Location.BOUNDARY && cell.box.covers(box)) {
                 return cell.location;
             }
         }
-        return geometry instanceof Point ? locate(geometry.getCoordinate()) : locate(box);
+        return geometry instanceof Point ? locate(geometry.getCoordinate(), budget) : locate(box, budget);
     }
 
-    private Cell cellNearest(double x, double y) {
+    private Cell cellNearest(double x, double y, WorkBudget budget) {
         double width = extent.getWidth() / CELLS_ACROSS;
         double height = extent.getHeight() / CELLS_ACROSS;
         int column = MathUtil.clamp((int) ((x - extent.getMinX()) / width), 0, CELLS_ACROSS - 1);
@@ -91,18 +92,18 @@ final class BoundaryIndex {
             double west = extent.getMinX() + column * width;
             double south = extent.getMinY() + row * height;
             Envelope box = new Envelope(west, west + width, south, south + height);
-            return new Cell(box, locate(box));
+            return new Cell(box, locate(box, budget));
         });
     }
 
-    private int locate(Envelope box) {
-        return meets(box) ? Location.BOUNDARY : locate(new Coordinate(box.getMinX(), box.getMinY()));
+    private int locate(Envelope box, WorkBudget budget) {
+        return meets(box, budget) ? Location.BOUNDARY : locate(new Coordinate(box.getMinX(), box.getMinY()), budget);
     }
 
     /** The {@link Location} of a point, exactly. */
-    private int locate(Coordinate point) {
+    private int locate(Coordinate point, WorkBudget budget) {
         RayCrossingCounter ray = new RayCrossingCounter(point);
-        for (Run run : near(new Envelope(point.x, Double.MAX_VALUE, point.y, point.y))) {
+        for (Run run : near(new Envelope(point.x, Double.MAX_VALUE, point.y, point.y), budget)) {
             for (int i = run.first; i < run.last; i++) {
                 ray.countSegment(run.ring[i], run.ring[i + 1]);
             }
@@ -110,8 +111,8 @@ final class BoundaryIndex {
         return ray.getLocation();
     }
 
-    private boolean meets(Envelope box) {
-        for (Run run : near(box)) {
+    private boolean meets(Envelope box, WorkBudget budget) {
+        for (Run run : near(box, budget)) {
             for (int i = run.first; i < run.last; i++) {
                 if (box.intersects(run.ring[i], run.ring[i + 1]) && !isBeside(box, run.ring[i], run.ring[i + 1])) {
                     return true;
@@ -122,7 +123,7 @@ final class BoundaryIndex {
     }
 
     /** Whether all corners of the box are on one side of the line through two points. */
-    private static boolean isBeside(Envelope box, Coordinate a, Coordinate b) {
+    static boolean isBeside(Envelope box, Coordinate a, Coordinate b) {
         int sides = Orientation.index(a, b, new Coordinate(box.getMinX(), box.getMinY()))
                 + Orientation.index(a, b, new Coordinate(box.getMinX(), box.getMaxY()))
                 + Orientation.index(a, b, new Coordinate(box.getMaxX(), box.getMinY()))
@@ -131,7 +132,9 @@ final class BoundaryIndex {
     }
 
     @SuppressWarnings("unchecked")
-    private List<Run> near(Envelope box) {
-        return runs.query(box);
+    private List<Run> near(Envelope box, WorkBudget budget) {
+        List<Run> near = runs.query(box);
+        budget.spend((long) SIDES_OF_A_RUN * near.size());
+        return near;
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.model.geometry;
 
+import io.hereabouts.model.cost.WorkBudget;
 import net.sf.geographiclib.Geodesic;
 import net.sf.geographiclib.GeodesicData;
 import net.sf.geographiclib.GeodesicMask;
@@ -15,6 +16,9 @@ import net.sf.geographiclib.GeodesicMask;
  */
 final class GeodesicPoint {
 
+    /** The charge to a {@link WorkBudget} for computing one geodesic. */
+    static final int GEODESIC_STEPS = 200;
+
     private static final double EQUATORIAL_RADIUS = 6_378_137.0;
     private static final double FLATTENING = 1 / 298.257_223_563;
     private static final double ECCENTRICITY_SQUARED = FLATTENING * (2 - FLATTENING);
@@ -26,14 +30,16 @@ final class GeodesicPoint {
 
     private final double lon;
     private final double lat;
+    private final WorkBudget budget;
     /** In metres, from the last {@link #lookAt}. */
     private double distance;
     /** By how many metres the distance would grow over the whole edge at the rate of the last {@link #lookAt}. */
     private double slope;
 
-    GeodesicPoint(double lon, double lat) {
+    GeodesicPoint(double lon, double lat, WorkBudget budget) {
         this.lon = lon;
         this.lat = lat;
+        this.budget = budget;
     }
 
     /**
@@ -86,6 +92,7 @@ final class GeodesicPoint {
     }
 
     private void lookAt(double t, double lon1, double lat1, double lon2, double lat2) {
+        budget.spend(GEODESIC_STEPS);
         double phi = lat1 + (lat2 - lat1) * t;
         GeodesicData found = Geodesic.WGS84.Inverse(lat, lon, phi, lon1 + (lon2 - lon1) * t, MASK);
         distance = found.s12;

@@ -1,5 +1,7 @@
 package io.hereabouts.model.geometry;
 
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
 import java.util.List;
 import net.sf.geographiclib.Geodesic;
 import net.sf.geographiclib.GeodesicMask;
@@ -28,6 +30,7 @@ import org.locationtech.jts.index.strtree.STRtree;
 public final class GeodesicProximity {
 
     private static final int FEW = 16;
+    private static final int STEPS_PER_EDGE = 30;
     private static final double NEAR_POLE = 85;
     private static final double MAX_RISE = 0.05;
     /** In metres. The equator never rises, but along enough of it the distance of a point rises before it falls. */
@@ -42,13 +45,19 @@ public final class GeodesicProximity {
         this.edges = Segment.of(geometry);
     }
 
-    public boolean isWithin(Geometry other, double metres) {
+    /**
+     * Whether the other geometry is at most so many metres away.
+     *
+     * @throws TooComplexException if the budget is exceeded
+     */
+    public boolean isWithin(Geometry other, double metres, WorkBudget budget) {
         List<Envelope> around = NearBoxes.around(box, metres);
         for (Segment edge : Segment.of(other)) {
+            budget.spend(STEPS_PER_EDGE);
             Envelope itsBox = edge.box();
-            if (around.stream().anyMatch(itsBox::intersects)) {
+            if (around.stream().anyMatch(edge::meets)) {
                 for (Envelope near : NearBoxes.around(itsBox, metres)) {
-                    if (isWithin(edge, near, metres)) {
+                    if (isWithin(edge, near, metres, budget)) {
                         return true;
                     }
                 }
@@ -57,27 +66,40 @@ public final class GeodesicProximity {
         return false;
     }
 
-    private boolean isWithin(Segment other, Envelope near, double metres) {
+    private boolean isWithin(Segment other, Envelope near, double metres, WorkBudget budget) {
         if (edges.size() > FEW) {
-            for (Object mine : index().query(near)) {
-                if (isWithin(other, (Segment) mine, metres)) {
+            List<?> candidates = index().query(near);
+            budget.spend(2L * candidates.size());
+            for (Object mine : candidates) {
+                if (mayBeWithin(other, (Segment) mine, metres, budget)
+                        && isWithin(other, (Segment) mine, metres, budget)) {
                     return true;
                 }
             }
             return false;
         }
         for (Segment mine : edges) {
-            if (near.intersects(mine.box()) && isWithin(other, mine, metres)) {
+            if (near.intersects(mine.box())
+                    && mayBeWithin(other, mine, metres, budget)
+                    && isWithin(other, mine, metres, budget)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isWithin(Segment a, Segment b, double metres) {
+    /** Rules out most pairs without a geodesic. The box of a long diagonal edge holds much that is far from it. */
+    private static boolean mayBeWithin(Segment a, Segment b, double metres, WorkBudget budget) {
+        budget.spend(STEPS_PER_EDGE);
+        return a.leastDistance(b) <= metres
+                && NearBoxes.around(b.box(), metres).stream().anyMatch(a::meets);
+    }
+
+    private static boolean isWithin(Segment a, Segment b, double metres, WorkBudget budget) {
         if (isFlat(a, metres) && isFlat(b, metres)) {
-            return isAnEndWithin(a, b, metres);
+            return isAnEndWithin(a, b, metres, budget);
         }
+        budget.spend(GeodesicPoint.GEODESIC_STEPS);
         double middles = Geodesic.WGS84.Inverse(
                         a.middleLat(), a.middleLon(), b.middleLat(), b.middleLon(), GeodesicMask.DISTANCE)
                 .s12;
@@ -90,8 +112,8 @@ public final class GeodesicProximity {
             return false;
         }
         return lengthA > lengthB
-                ? isWithin(a.firstHalf(), b, metres) || isWithin(a.secondHalf(), b, metres)
-                : isWithin(a, b.firstHalf(), metres) || isWithin(a, b.secondHalf(), metres);
+                ? isWithin(a.firstHalf(), b, metres, budget) || isWithin(a.secondHalf(), b, metres, budget)
+                : isWithin(a, b.firstHalf(), metres, budget) || isWithin(a, b.secondHalf(), metres, budget);
     }
 
     private static boolean isFlat(Segment edge, double metres) {
@@ -104,15 +126,15 @@ public final class GeodesicProximity {
      * Whether an end of one edge is near enough to the other edge. An end that two edges of a geometry share is looked
      * at once.
      */
-    private static boolean isAnEndWithin(Segment a, Segment b, double metres) {
-        return isWithin(a.lon1(), a.lat1(), b, metres)
-                || isWithin(b.lon1(), b.lat1(), a, metres)
-                || (a.last() && isWithin(a.lon2(), a.lat2(), b, metres))
-                || (b.last() && isWithin(b.lon2(), b.lat2(), a, metres));
+    private static boolean isAnEndWithin(Segment a, Segment b, double metres, WorkBudget budget) {
+        return isWithin(a.lon1(), a.lat1(), b, metres, budget)
+                || isWithin(b.lon1(), b.lat1(), a, metres, budget)
+                || (a.last() && isWithin(a.lon2(), a.lat2(), b, metres, budget))
+                || (b.last() && isWithin(b.lon2(), b.lat2(), a, metres, budget));
     }
 
-    private static boolean isWithin(double lon, double lat, Segment edge, double metres) {
-        return new GeodesicPoint(lon, lat).isWithin(edge.lon1(), edge.lat1(), edge.lon2(), edge.lat2(), metres);
+    private static boolean isWithin(double lon, double lat, Segment edge, double metres, WorkBudget budget) {
+        return new GeodesicPoint(lon, lat, budget).isWithin(edge.lon1(), edge.lat1(), edge.lon2(), edge.lat2(), metres);
     }
 
     private STRtree index() {

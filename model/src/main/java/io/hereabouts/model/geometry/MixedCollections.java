@@ -1,5 +1,6 @@
 package io.hereabouts.model.geometry;
 
+import io.hereabouts.model.cost.WorkBudget;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.locationtech.jts.geom.Dimension;
@@ -7,7 +8,6 @@ import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryCollection;
 import org.locationtech.jts.geom.IntersectionMatrix;
 import org.locationtech.jts.geom.Location;
-import org.locationtech.jts.operation.relateng.RelateNG;
 import org.locationtech.jts.operation.relateng.RelatePredicate;
 
 /**
@@ -31,10 +31,10 @@ final class MixedCollections {
     }
 
     /** The DE-9IM matrix of two geometries that both have an area, in this order. */
-    static IntersectionMatrix relate(Geometry a, Geometry b) {
-        Geometry restOfA = withoutPointsOutside(a, b);
-        Geometry restOfB = withoutPointsOutside(b, a);
-        IntersectionMatrix matrix = PatternMatch.matrix(restOfA, RelateNG.prepare(restOfA), restOfB);
+    static IntersectionMatrix relate(Geometry a, Geometry b, WorkBudget budget) {
+        Geometry restOfA = withoutPointsOutside(a, b, budget);
+        Geometry restOfB = withoutPointsOutside(b, a, budget);
+        IntersectionMatrix matrix = PatternMatch.matrix(new BoundedRelate(restOfA), restOfB, budget);
         if (restOfA.getNumPoints() < a.getNumPoints()) {
             matrix.setAtLeast(Location.INTERIOR, Location.EXTERIOR, Dimension.P);
         }
@@ -44,14 +44,15 @@ final class MixedCollections {
         return matrix;
     }
 
-    private static Geometry withoutPointsOutside(Geometry geometry, Geometry other) {
+    private static Geometry withoutPointsOutside(Geometry geometry, Geometry other, WorkBudget budget) {
         if (!isMixed(geometry)) {
             return geometry;
         }
+        BoundedRelate prepared = new BoundedRelate(other);
         return geometry.getFactory()
                 .createGeometryCollection(parts(geometry)
                         .filter(part -> part.getDimension() > Dimension.P
-                                || RelateNG.relate(other, part, RelatePredicate.intersects()))
+                                || prepared.holds(part, RelatePredicate.intersects(), budget))
                         .toArray(Geometry[]::new));
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.model.geometry;
 
+import io.hereabouts.model.cost.WorkBudget;
 import org.locationtech.jts.geom.Dimension;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryCollection;
@@ -7,7 +8,6 @@ import org.locationtech.jts.geom.IntersectionMatrix;
 import org.locationtech.jts.geom.LineString;
 import org.locationtech.jts.geom.Location;
 import org.locationtech.jts.geom.Point;
-import org.locationtech.jts.operation.relateng.RelateNG;
 import org.locationtech.jts.operation.relateng.RelatePredicate;
 
 /**
@@ -25,28 +25,24 @@ final class PatternMatch {
 
     private PatternMatch() {}
 
-    /**
-     * True if the matrix of {@code a} and {@code b}, in this order, matches.
-     *
-     * @param prepared made of {@code a}
-     */
-    static boolean of(Geometry a, RelateNG prepared, Geometry b, String pattern) {
-        boolean endsOfA = pattern.charAt(BOUNDARY_EXTERIOR) != '*' && lines(a) > 1;
+    /** True if the matrix of {@code a} and {@code b}, in this order, matches. */
+    static boolean of(BoundedRelate a, Geometry b, String pattern, WorkBudget budget) {
+        boolean endsOfA = pattern.charAt(BOUNDARY_EXTERIOR) != '*' && lines(a.geometry()) > 1;
         boolean endsOfB = pattern.charAt(EXTERIOR_BOUNDARY) != '*' && lines(b) > 1;
-        return (endsOfA || endsOfB) ? matrix(a, prepared, b).matches(pattern) : prepared.evaluate(b, pattern);
+        return (endsOfA || endsOfB) ? matrix(a, b, budget).matches(pattern) : a.matches(b, pattern, budget);
     }
 
     /** The whole matrix; parameters as for {@link #of}. */
-    static IntersectionMatrix matrix(Geometry a, RelateNG prepared, Geometry b) {
-        IntersectionMatrix matrix = prepared.evaluate(b);
-        if (lines(a) > 1
+    static IntersectionMatrix matrix(BoundedRelate a, Geometry b, WorkBudget budget) {
+        IntersectionMatrix matrix = a.matrix(b, budget);
+        if (lines(a.geometry()) > 1
                 && matrix.get(Location.BOUNDARY, Location.EXTERIOR) == Dimension.FALSE
-                && hasEndOutside(a, a, b)) {
+                && hasEndOutside(a.geometry(), a, new BoundedRelate(b), budget)) {
             matrix.set(Location.BOUNDARY, Location.EXTERIOR, Dimension.P);
         }
         if (lines(b) > 1
                 && matrix.get(Location.EXTERIOR, Location.BOUNDARY) == Dimension.FALSE
-                && hasEndOutside(b, b, a)) {
+                && hasEndOutside(b, new BoundedRelate(b), a, budget)) {
             matrix.set(Location.EXTERIOR, Location.BOUNDARY, Dimension.P);
         }
         return matrix;
@@ -69,19 +65,20 @@ final class PatternMatch {
     }
 
     /** True if an end of a line in {@code part} is on the boundary of {@code whole} and outside of {@code other}. */
-    private static boolean hasEndOutside(Geometry part, Geometry whole, Geometry other) {
+    private static boolean hasEndOutside(Geometry part, BoundedRelate whole, BoundedRelate other, WorkBudget budget) {
         if (part instanceof LineString line) {
-            return isEndOutside(line.getStartPoint(), whole, other) || isEndOutside(line.getEndPoint(), whole, other);
+            return isEndOutside(line.getStartPoint(), whole, other, budget)
+                    || isEndOutside(line.getEndPoint(), whole, other, budget);
         }
         for (int i = 0; part instanceof GeometryCollection && i < part.getNumGeometries(); i++) {
-            if (hasEndOutside(part.getGeometryN(i), whole, other)) {
+            if (hasEndOutside(part.getGeometryN(i), whole, other, budget)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isEndOutside(Point end, Geometry whole, Geometry other) {
-        return RelateNG.relate(other, end, RelatePredicate.disjoint()) && RelateNG.relate(whole, end, ON_BOUNDARY);
+    private static boolean isEndOutside(Point end, BoundedRelate whole, BoundedRelate other, WorkBudget budget) {
+        return other.holds(end, RelatePredicate.disjoint(), budget) && whole.matches(end, ON_BOUNDARY, budget);
     }
 }

@@ -1,5 +1,7 @@
 package io.hereabouts.model.geometry;
 
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Antimeridian;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Relation;
@@ -12,22 +14,24 @@ import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.IntersectionMatrix;
 import org.locationtech.jts.geom.Location;
 import org.locationtech.jts.geom.Polygonal;
-import org.locationtech.jts.operation.relateng.RelateNG;
 import org.locationtech.jts.operation.relateng.RelatePredicate;
 import org.locationtech.jts.operation.relateng.TopologyPredicate;
 
 /**
  * One reference, made ready to be compared with many candidates. Relations read <em>candidate RELATION reference</em>;
- * topology is planar in lon/lat, with 180° and -180° as one meridian; metres are geodesic. Not thread-safe.
+ * topology is planar in lon/lat, with 180° and -180° as one meridian; metres are geodesic. A comparison throws a
+ * {@link TooComplexException} before it would exceed its budget. Not thread-safe.
  */
 public final class PreparedReference {
 
     /** Relations that a candidate has to an area if it is in its interior, all of it. */
     private static final Set<Relation> HOLD_INSIDE = Set.of(Relation.INTERSECTS, Relation.WITHIN, Relation.COVERED_BY);
 
+    private static final int STEPS_PER_RELATION = 30;
+
     private final Geometry geometry;
     private final boolean atAntimeridian;
-    private @Nullable RelateNG topology;
+    private @Nullable BoundedRelate topology;
     private @Nullable BoundaryIndex boundary;
     private @Nullable GeodesicProximity proximity;
     private @Nullable WrappedGeometry wrapped;
@@ -38,11 +42,11 @@ public final class PreparedReference {
     }
 
     /** True if the condition holds for this candidate and the reference. */
-    public boolean satisfies(Geometry candidate, Condition condition) {
+    public boolean satisfies(Geometry candidate, Condition condition, WorkBudget budget) {
         return condition.accept(new Condition.Visitor<>() {
             @Override
             public Boolean related(Condition.Related related) {
-                return isRelated(candidate, related);
+                return isRelated(candidate, related, budget);
             }
 
             @Override
@@ -73,71 +77,74 @@ public final class PreparedReference {
     }
 
     /** False only if the condition has the other value everywhere within so many metres of a point. */
-    boolean mayBe(boolean value, Condition condition, Geometry point, double metres) {
+    boolean mayBe(boolean value, Condition condition, Geometry point, double metres, WorkBudget budget) {
         if (condition instanceof Condition.Not not) {
-            return mayBe(!value, not.negated(), point, metres);
+            return mayBe(!value, not.negated(), point, metres, budget);
         }
         if (condition instanceof Condition.Related related) {
-            return isRelated(point, related) == value || mayChange(!value, related, point, metres);
+            return isRelated(point, related, budget) == value || mayChange(!value, related, point, metres, budget);
         }
         boolean isAnd = condition instanceof Condition.And;
         List<Condition> parts = isAnd ? ((Condition.And) condition).all() : ((Condition.Or) condition).any();
-        Predicate<Condition> test = part -> mayBe(value, part, point, metres);
+        Predicate<Condition> test = part -> mayBe(value, part, point, metres, budget);
         return isAnd == value ? parts.stream().allMatch(test) : parts.stream().anyMatch(test);
     }
 
     /** The relation of a point changes only at the outline, or at its distance outside of that. */
-    private boolean mayChange(boolean holds, Condition.Related related, Geometry point, double metres) {
+    private boolean mayChange(
+            boolean holds, Condition.Related related, Geometry point, double metres, WorkBudget budget) {
         double distance = related.distance();
         if (!holds || distance == 0) {
-            return isOutlineWithin(point, distance + metres);
+            return isOutlineWithin(point, distance + metres, budget);
         }
-        return isRelated(point, Relation.INTERSECTS)
-                ? metres > distance && isOutlineWithin(point, metres - distance)
-                : metres > distance || !isOutlineWithin(point, distance - metres);
+        return isRelated(point, Relation.INTERSECTS, budget)
+                ? metres > distance && isOutlineWithin(point, metres - distance, budget)
+                : metres > distance || !isOutlineWithin(point, distance - metres, budget);
     }
 
     /** Whether a point is at most so many metres from the reference's points, lines or rings. */
-    public boolean isOutlineWithin(Geometry point, double metres) {
-        return proximity().isWithin(point, metres);
+    public boolean isOutlineWithin(Geometry point, double metres, WorkBudget budget) {
+        return proximity().isWithin(point, metres, budget);
     }
 
-    private boolean isRelated(Geometry candidate, Condition.Related related) {
+    private boolean isRelated(Geometry candidate, Condition.Related related, WorkBudget budget) {
+        budget.spend(STEPS_PER_RELATION);
         if (candidate.isEmpty() || geometry.isEmpty()) {
             // what has no place is far from everything
             Locality locality = Locality.of(related);
             return locality.bounded() && locality.elsewhere();
         }
         return switch (related.relation()) {
-            case RELATE -> matches(candidate, String.valueOf(related.pattern()));
+            case RELATE -> matches(candidate, String.valueOf(related.pattern()), budget);
             case DWITHIN ->
-                isRelated(candidate, Relation.INTERSECTS) || proximity().isWithin(candidate, related.distance());
-            default -> isRelated(candidate, related.relation());
+                isRelated(candidate, Relation.INTERSECTS, budget)
+                        || proximity().isWithin(candidate, related.distance(), budget);
+            default -> isRelated(candidate, related.relation(), budget);
         };
     }
 
-    private boolean matches(Geometry candidate, String pattern) {
+    private boolean matches(Geometry candidate, String pattern, WorkBudget budget) {
         // a cut changes the boundary, wherever the other geometry is
         boolean wraps = PatternMatch.asksForBoundaryOutside(pattern)
                 ? atAntimeridian || isAtAntimeridian(candidate)
                 : atAntimeridian && isAtAntimeridian(candidate);
         if (wraps) {
-            return wrappedMatrix(candidate).matches(pattern);
+            return wrappedMatrix(candidate, budget).matches(pattern);
         }
         return MixedCollections.areAmong(candidate, geometry)
-                ? MixedCollections.relate(candidate, geometry).matches(pattern)
-                : PatternMatch.of(geometry, topology(), candidate, transposed(pattern));
+                ? MixedCollections.relate(candidate, geometry, budget).matches(pattern)
+                : PatternMatch.of(topology(), candidate, transposed(pattern), budget);
     }
 
-    private boolean isRelated(Geometry candidate, Relation relation) {
+    private boolean isRelated(Geometry candidate, Relation relation, WorkBudget budget) {
         if (atAntimeridian && isAtAntimeridian(candidate)) {
-            return holds(relation, wrappedMatrix(candidate), candidate.getDimension(), geometry.getDimension());
+            return holds(relation, wrappedMatrix(candidate, budget), candidate.getDimension(), geometry.getDimension());
         }
         if (MixedCollections.areAmong(candidate, geometry)) {
-            return holds(relation, MixedCollections.relate(candidate, geometry), Dimension.A, Dimension.A);
+            return holds(relation, MixedCollections.relate(candidate, geometry, budget), Dimension.A, Dimension.A);
         }
         if (geometry instanceof Polygonal) {
-            int location = boundary().locate(candidate);
+            int location = boundary().locate(candidate, budget);
             if (location == Location.INTERIOR) {
                 return HOLD_INSIDE.contains(relation);
             }
@@ -145,7 +152,7 @@ public final class PreparedReference {
                 return relation == Relation.DISJOINT;
             }
         }
-        return topology().evaluate(candidate, predicate(relation));
+        return topology().holds(candidate, predicate(relation), budget);
     }
 
     /** What JTS is asked from the reference's side, so relations that are not symmetric are turned round. */
@@ -185,11 +192,11 @@ public final class PreparedReference {
         return Antimeridian.isReachedBy(geometry.getEnvelopeInternal());
     }
 
-    private IntersectionMatrix wrappedMatrix(Geometry candidate) {
+    private IntersectionMatrix wrappedMatrix(Geometry candidate, WorkBudget budget) {
         if (wrapped == null) {
-            wrapped = new WrappedGeometry(geometry);
+            wrapped = new WrappedGeometry(geometry, budget);
         }
-        return new WrappedGeometry(candidate).relate(wrapped);
+        return new WrappedGeometry(candidate, budget).relate(wrapped, budget);
     }
 
     private static String transposed(String pattern) {
@@ -209,9 +216,9 @@ public final class PreparedReference {
         return boundary;
     }
 
-    private RelateNG topology() {
+    private BoundedRelate topology() {
         if (topology == null) {
-            topology = RelateNG.prepare(geometry);
+            topology = new BoundedRelate(geometry);
         }
         return topology;
     }

@@ -1,10 +1,13 @@
 package io.hereabouts.model.geometry;
 
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Quantifier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.index.hprtree.HPRtree;
@@ -15,12 +18,6 @@ import org.locationtech.jts.index.hprtree.HPRtree;
  * thread-safe.
  */
 public final class PreparedStage {
-
-    /** The value of a condition for a candidate and one reference. */
-    @FunctionalInterface
-    public interface Comparison<X extends Exception> {
-        boolean holdsFor(PreparedReference reference) throws X;
-    }
 
     private final Condition where;
     private final Quantifier match;
@@ -70,21 +67,32 @@ public final class PreparedStage {
         return locality.bounded() && outcome(isDecidedFromAfar(0));
     }
 
-    /** Whether it holds for a candidate with this bounding box, which is compared with as few references as will do. */
-    public <X extends Exception> boolean holds(Envelope candidate, Comparison<X> comparison) throws X {
+    /**
+     * Whether the stage's condition holds for a candidate, which is compared with as few references as possible.
+     *
+     * @throws TooComplexException if the budget is exceeded, or a single comparison would take too much work
+     */
+    public boolean holds(Geometry candidate, WorkBudget budget) {
+        return holds(
+                candidate.getEnvelopeInternal(), reference -> reference.satisfies(candidate, where, budget), budget);
+    }
+
+    private boolean holds(Envelope candidate, Predicate<PreparedReference> comparison, WorkBudget budget) {
         List<PreparedReference> near = near(candidate);
+        budget.spend(2L * near.size());
         boolean decided = isDecidedFromAfar(near.size());
         for (int i = 0; !decided && i < near.size(); i++) {
-            decided = comparison.holdsFor(near.get(i)) == decisive;
+            decided = comparison.test(near.get(i)) == decisive;
         }
         return outcome(decided);
     }
 
     /** False only if it holds nowhere within so many metres of a point. Each relation gets that margin by itself. */
-    public boolean mayHoldNear(Geometry point, double metres) {
+    public boolean mayHoldNear(Geometry point, double metres, WorkBudget budget) {
         boolean wanted = match != Quantifier.NONE;
         return NearBoxes.around(point.getEnvelopeInternal(), metres).stream()
-                .anyMatch(box -> holds(box, reference -> reference.mayBe(wanted, where, point, metres) == wanted));
+                .anyMatch(box -> holds(
+                        box, reference -> reference.mayBe(wanted, where, point, metres, budget) == wanted, budget));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.hereabouts.model.geometry;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.CoordinateSequence;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
@@ -18,6 +19,10 @@ import org.locationtech.jts.geom.Polygon;
 record Segment(double lon1, double lat1, double lon2, double lat2, boolean last) {
 
     private static final double MAX_MERIDIONAL_RADIUS = 6_399_594.0;
+    private static final double MIN_MERIDIONAL_RADIUS = 6_335_439.0;
+
+    /** Metres. */
+    private static final double ROUNDING = 1e-3;
 
     /** All edges of the geometry. */
     static List<Segment> of(Geometry geometry) {
@@ -53,6 +58,21 @@ record Segment(double lon1, double lat1, double lon2, double lat2, boolean last)
 
     Envelope box() {
         return new Envelope(lon1, lon2, lat1, lat2);
+    }
+
+    boolean meets(Envelope box) {
+        Coordinate from = new Coordinate(lon1, lat1);
+        Coordinate to = new Coordinate(lon2, lat2);
+        return box.intersects(from, to) && !BoundaryIndex.isBeside(box, from, to);
+    }
+
+    /** A lower bound of the distance in metres: no path is shorter than on a sphere with the least radius. */
+    double leastDistance(Segment other) {
+        double north = Math.sin(Math.toRadians(other.middleLat() - middleLat()) / 2);
+        double east = Math.sin(Math.toRadians(other.middleLon() - middleLon()) / 2);
+        double cosines = Math.cos(Math.toRadians(middleLat())) * Math.cos(Math.toRadians(other.middleLat()));
+        double angle = 2 * Math.asin(Math.min(1, Math.sqrt(north * north + cosines * east * east)));
+        return MIN_MERIDIONAL_RADIUS * angle - (length() + other.length()) / 2 - ROUNDING;
     }
 
     double middleLon() {

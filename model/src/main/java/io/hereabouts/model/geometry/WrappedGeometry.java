@@ -5,6 +5,8 @@ import static org.locationtech.jts.geom.Location.BOUNDARY;
 import static org.locationtech.jts.geom.Location.EXTERIOR;
 import static org.locationtech.jts.geom.Location.INTERIOR;
 
+import io.hereabouts.model.cost.NodingCost;
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Antimeridian;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +23,6 @@ import org.locationtech.jts.geom.util.AffineTransformation;
 import org.locationtech.jts.geom.util.LineStringExtracter;
 import org.locationtech.jts.operation.overlayng.OverlayNG;
 import org.locationtech.jts.operation.overlayng.OverlayNGRobust;
-import org.locationtech.jts.operation.relateng.RelateNG;
 
 /**
  * A geometry in a world in which 180° and -180° are one meridian: a cut there is not part of its boundary, and what
@@ -37,15 +38,16 @@ import org.locationtech.jts.operation.relateng.RelateNG;
 final class WrappedGeometry {
 
     private static final Envelope WORLD = new Envelope(-180, 180, -91, 91);
+    private static final long STEPS_PER_UNITED_AREA = 20_000;
 
     private final Geometry geometry;
     private final Geometry continued;
-    private final RelateNG prepared;
+    private final BoundedRelate prepared;
     /** The sides of its areas and the ends of its lines, if it has any. */
     private final List<Geometry> boundary = new ArrayList<>();
 
     /** @param geometry valid, within ±180 */
-    WrappedGeometry(Geometry geometry) {
+    WrappedGeometry(Geometry geometry, WorkBudget budget) {
         this.geometry = geometry;
         GeometryFactory factory = geometry.getFactory();
         List<Geometry> parts = new ArrayList<>(parts(geometry)
@@ -53,21 +55,24 @@ final class WrappedGeometry {
                 .flatMap(WrappedGeometry::withCopies)
                 .toList());
         if (geometry.getDimension() == Dimension.A) {
-            Geometry area = OverlayNGRobust.union(parts(geometry)
+            List<Geometry> areas = parts(geometry)
                     .filter(part -> part.getDimension() == Dimension.A)
                     .flatMap(WrappedGeometry::withCopies)
-                    .toList());
+                    .toList();
+            budget.spend(NodingCost.maxSteps(geometry.getNumPoints()) + STEPS_PER_UNITED_AREA * areas.size());
+            NodingCost.requireCheapOverlay(factory.buildGeometry(areas));
+            Geometry area = OverlayNGRobust.union(areas);
             parts(area).forEach(parts::add);
             boundary.add(LineStringExtracter.getGeometry(
                     OverlayNGRobust.overlay(area.getBoundary(), factory.toGeometry(WORLD), OverlayNG.INTERSECTION)));
         }
         continued = factory.buildGeometry(parts);
-        prepared = RelateNG.prepare(continued);
+        prepared = new BoundedRelate(continued);
         Point[] ends = parts(geometry)
                 .flatMap(part -> part instanceof LineString line
                         ? Stream.of(line.getStartPoint(), line.getEndPoint())
                         : Stream.empty())
-                .filter(end -> prepared.evaluate(end, "***0*****"))
+                .filter(end -> prepared.matches(end, "***0*****", budget))
                 .toArray(Point[]::new);
         if (ends.length > 0) {
             boundary.add(factory.createMultiPoint(ends));
@@ -84,15 +89,15 @@ final class WrappedGeometry {
     }
 
     /** The DE-9IM matrix of this geometry and the other, in this order. */
-    IntersectionMatrix relate(WrappedGeometry other) {
-        IntersectionMatrix matrix = locateIn(other);
-        IntersectionMatrix reverse = other.locateIn(this).transpose();
+    IntersectionMatrix relate(WrappedGeometry other, WorkBudget budget) {
+        IntersectionMatrix matrix = locateIn(other, budget);
+        IntersectionMatrix reverse = other.locateIn(this, budget).transpose();
         int one = matrix.get(INTERIOR, INTERIOR);
         int another = reverse.get(INTERIOR, INTERIOR);
         matrix.add(reverse);
         if (Math.max(one, another) < Dimension.L) {
             // they agree, but on single points at ±180, where the other side decides whether a line ends
-            boolean meet = Math.min(one, another) == Dimension.P || interiorsMeetAtAntimeridian(other);
+            boolean meet = Math.min(one, another) == Dimension.P || interiorsMeetAtAntimeridian(other, budget);
             matrix.set(INTERIOR, INTERIOR, meet ? Dimension.P : Dimension.FALSE);
         }
         matrix.set(EXTERIOR, EXTERIOR, Dimension.A);
@@ -100,15 +105,15 @@ final class WrappedGeometry {
     }
 
     /** The cells for this boundary, and for this interior with the other's interior and exterior. */
-    private IntersectionMatrix locateIn(WrappedGeometry other) {
+    private IntersectionMatrix locateIn(WrappedGeometry other, WorkBudget budget) {
         IntersectionMatrix matrix = new IntersectionMatrix();
         IntersectionMatrix whole = MixedCollections.areAmong(other.continued, geometry)
-                ? MixedCollections.relate(other.continued, geometry)
-                : other.prepared.evaluate(geometry);
+                ? MixedCollections.relate(other.continued, geometry, budget)
+                : other.prepared.matrix(geometry, budget);
         matrix.set(INTERIOR, INTERIOR, whole.get(INTERIOR, INTERIOR));
         matrix.set(INTERIOR, EXTERIOR, whole.get(EXTERIOR, INTERIOR));
         for (Geometry part : boundary) {
-            IntersectionMatrix found = other.prepared.evaluate(part);
+            IntersectionMatrix found = other.prepared.matrix(part, budget);
             for (int location : new int[] {INTERIOR, BOUNDARY, EXTERIOR}) {
                 matrix.setAtLeast(
                         BOUNDARY, location, Math.max(found.get(location, INTERIOR), found.get(location, BOUNDARY)));
@@ -117,15 +122,15 @@ final class WrappedGeometry {
         return matrix;
     }
 
-    private boolean interiorsMeetAtAntimeridian(WrappedGeometry other) {
+    private boolean interiorsMeetAtAntimeridian(WrappedGeometry other, WorkBudget budget) {
         return Stream.of(geometry, other.geometry)
                 .flatMap(each -> Arrays.stream(each.getCoordinates()))
                 .filter(position -> Antimeridian.isReachedBy(new Envelope(position)))
                 .map(geometry.getFactory()::createPoint)
-                .anyMatch(point -> hasInInterior(point) && other.hasInInterior(point));
+                .anyMatch(point -> hasInInterior(point, budget) && other.hasInInterior(point, budget));
     }
 
-    private boolean hasInInterior(Point point) {
-        return prepared.evaluate(point, "0********");
+    private boolean hasInInterior(Point point, WorkBudget budget) {
+        return prepared.matches(point, "0********", budget);
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.model.geofence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.GeometryRules;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.ArrayList;
@@ -177,13 +178,18 @@ class GeofenceOracleTest {
         Location east = new Location(Math.IEEEremainder(lon + 0.002, 360), 0);
 
         for (Area area : List.of(new Circle(new Location(lon, 0), 111.3), new Polygons(GeometryRules.canonical(box)))) {
-            assertThat(area.isNear(new Location(lon, 0), 0)).isTrue();
-            assertThat(area.isNear(east, 112)).isTrue();
-            assertThat(area.isNear(east, 111)).isFalse();
-            assertThat(area.isCrossedBy(west, east)).isTrue();
-            assertThat(area.isCrossedBy(east, west)).isTrue();
-            assertThat(area.isCrossedBy(east, east)).isFalse();
-            assertThat(area.isCrossedBy(west, new Location(east.lon(), 0.005))).isFalse();
+            assertThat(area.isNear(new Location(lon, 0), 0, WorkBudget.forOneLocation()))
+                    .isTrue();
+            assertThat(area.isNear(east, 112, WorkBudget.forOneLocation())).isTrue();
+            assertThat(area.isNear(east, 111, WorkBudget.forOneLocation())).isFalse();
+            assertThat(area.isCrossedBy(west, east, WorkBudget.forOneLocation()))
+                    .isTrue();
+            assertThat(area.isCrossedBy(east, west, WorkBudget.forOneLocation()))
+                    .isTrue();
+            assertThat(area.isCrossedBy(east, east, WorkBudget.forOneLocation()))
+                    .isFalse();
+            assertThat(area.isCrossedBy(west, new Location(east.lon(), 0.005), WorkBudget.forOneLocation()))
+                    .isFalse();
         }
     }
 

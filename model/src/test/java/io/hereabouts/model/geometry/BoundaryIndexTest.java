@@ -2,6 +2,7 @@ package io.hereabouts.model.geometry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.cost.WorkBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,7 +54,7 @@ final class BoundaryIndexTest {
             Geometry box = FACTORY.toGeometry(new Envelope(x, x + random.nextInt(3), y, y + random.nextInt(3)));
             int side = whole.evaluate(box, RelatePredicate.intersects()) ? Location.INTERIOR : Location.EXTERIOR;
             int expected = boundary.evaluate(box, RelatePredicate.intersects()) ? Location.BOUNDARY : side;
-            assertThat(index.locate(box)).as("%s", box).isEqualTo(expected);
+            assertThat(index.locate(box, WorkBudget.UNLIMITED)).as("%s", box).isEqualTo(expected);
             seen[expected]++;
         }
 

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.runtime.LruCache;
 import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 
 /** Reads the geofences of messages. The last ones are cached, because publishers repeat them. Thread-safe. */
@@ -11,6 +12,9 @@ public final class MessageFences {
     private static final int MAX_CHARACTERS = 1 << 20;
 
     private static final int ENTRY_CHARACTERS = 100;
+
+    /** Keeps the test of one subscriber at a few microseconds. No client is charged for that test. */
+    private static final int MAX_SEGMENTS_AT_ONE_LATITUDE = 400;
 
     private static final LruCache<String, Geofence> CACHE =
             new LruCache<>(MAX_CHARACTERS, (text, fence) -> ENTRY_CHARACTERS + text.length());
@@ -31,6 +35,12 @@ public final class MessageFences {
             geofence = GeofenceCodec.readSent(text);
             if (geofence instanceof Geofence.OfEntity) {
                 throw new IllegalArgumentException("ENTITY is for subscriptions only");
+            }
+            if (geofence instanceof Polygons polygons
+                    && polygons.segmentsAtOneLatitude() > MAX_SEGMENTS_AT_ONE_LATITUDE) {
+                throw new IllegalArgumentException(
+                        "geometry is too complex for a message: " + polygons.segmentsAtOneLatitude()
+                                + " of its segments reach one latitude, the limit is " + MAX_SEGMENTS_AT_ONE_LATITUDE);
             }
             synchronized (CACHE) {
                 CACHE.put(text, geofence);

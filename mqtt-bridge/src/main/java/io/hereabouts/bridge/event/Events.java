@@ -131,12 +131,15 @@ public final class Events implements SubscriptionTable.DetectionListener {
 
     private void detect(Tracker tracker, List<Long> handles, Fix fix, List<Detected> out) {
         long others = bytes - tracker.bytes();
-        if (!tracker.detect(fix, handles, out)) {
-            metrics.lateFix();
-        }
-        bytes = others + tracker.bytes();
-        if (bytes > maxBytes) {
-            evict();
+        try {
+            if (!tracker.detect(fix, handles, out)) {
+                metrics.lateFix();
+            }
+        } finally {
+            bytes = others + tracker.bytes();
+            if (bytes > maxBytes) {
+                evict();
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.event;
 
 import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
@@ -39,19 +40,19 @@ final class Fence {
         return detection().events().contains(event);
     }
 
-    boolean covers(Location location) {
-        return area != null && area.covers(location);
+    boolean covers(Location location, WorkBudget budget) {
+        return area != null && area.covers(location, budget);
     }
 
     /** Whether a fix that it does not cover is too near for an exit. */
-    boolean tolerates(Fix fix) {
+    boolean tolerates(Fix fix, WorkBudget budget) {
         double metres = Math.max(detection().hysteresis(), fix.accuracy());
-        return area != null && metres > 0 && area.isNear(fix.location(), metres);
+        return area != null && metres > 0 && area.isNear(fix.location(), metres, budget);
     }
 
     /** For a line that ends outside. */
-    boolean isCrossedBy(Location from, Location to) {
-        return area != null && area.isCrossedBy(from, to) && !area.covers(from);
+    boolean isCrossedBy(Location from, Location to, WorkBudget budget) {
+        return area != null && area.isCrossedBy(from, to, budget) && !area.covers(from, budget);
     }
 
     void report(Event event, boolean covered, List<Detected> out) {

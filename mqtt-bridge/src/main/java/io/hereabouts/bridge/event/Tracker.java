@@ -1,6 +1,8 @@
 package io.hereabouts.bridge.event;
 
 import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.FenceIndex;
@@ -91,6 +93,7 @@ final class Tracker {
      *
      * @param routed the handles of its delivery; it does not concern fences in other neighborhoods
      * @return false if it is older than the last, and has changed nothing
+     * @throws TooComplexException if the tests take too much work; the fix then causes no event
      */
     boolean detect(Fix fix, List<Long> routed, List<Detected> out) {
         Track track = track(fix.thing());
@@ -99,7 +102,24 @@ final class Tracker {
         }
         Track before = track.copy();
         int reported = out.size();
-        long elapsed = track.advance(fix);
+        try {
+            visit(track, visitsAfter(before, fix, track.advance(fix), routed, out));
+        } catch (TooComplexException e) {
+            // The track keeps its visits, so the next fix reports the enters and exits that are still due.
+            out.subList(reported, out.size()).clear();
+            throw e;
+        } finally {
+            log.moved(track);
+        }
+        if (out.size() > reported) {
+            log.caused(fix.offset(), before);
+        }
+        return true;
+    }
+
+    /** Tests a fix against the fences, with one budget for all of them, and adds its events. */
+    private List<Visit> visitsAfter(Track before, Fix fix, long elapsed, List<Long> routed, List<Detected> out) {
+        WorkBudget budget = WorkBudget.forOneLocation();
         Set<Fence> decided = new HashSet<>();
         Predicate<Fence> isOpen = fence -> decided.add(fence) && routed.contains(fence.subscription.handle());
         List<Visit> visits = new ArrayList<>();
@@ -108,17 +128,17 @@ final class Tracker {
             if (fence.removed) {
                 continue;
             }
-            boolean covered = fence.covers(fix.location());
+            boolean covered = fence.covers(fix.location(), budget);
             if (!isOpen.test(fence)) {
                 visits.add(visit);
-            } else if (covered || fence.tolerates(fix)) {
+            } else if (covered || fence.tolerates(fix, budget)) {
                 visits.add(visit.stay(elapsed, covered, out));
             } else {
                 fence.report(Event.EXIT, false, out);
             }
         }
         index.forEachCandidate(fix.location(), fence -> {
-            if (!decided.contains(fence) && fence.covers(fix.location()) && isOpen.test(fence)) {
+            if (!decided.contains(fence) && fence.covers(fix.location(), budget) && isOpen.test(fence)) {
                 fence.report(Event.ENTER, true, out);
                 visits.add(new Visit(fence, 0).stay(0, true, out));
             }
@@ -126,17 +146,14 @@ final class Tracker {
         Location origin = detectingCross == 0 ? null : before.origin(fix);
         if (origin != null) {
             index.forEachCandidate(origin, fix.location(), fence -> {
-                if (fence.detects(Event.CROSS) && isOpen.test(fence) && fence.isCrossedBy(origin, fix.location())) {
+                if (fence.detects(Event.CROSS)
+                        && isOpen.test(fence)
+                        && fence.isCrossedBy(origin, fix.location(), budget)) {
                     fence.report(Event.CROSS, false, out);
                 }
             });
         }
-        visit(track, visits);
-        log.moved(track);
-        if (out.size() > reported) {
-            log.caused(fix.offset(), before);
-        }
-        return true;
+        return visits;
     }
 
     /** See {@link Events#preview}; it tries the fix on a tracker of its own. */

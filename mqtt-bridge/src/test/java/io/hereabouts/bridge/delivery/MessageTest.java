@@ -7,6 +7,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.testkit.fuzz.HostileGeometries;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
@@ -56,5 +57,14 @@ class MessageTest {
 
         assertThat(Message.of("car", longest, 0).hasEntity()).isTrue();
         assertThat(Message.of(Keys.withoutEntity("a"), longest, 0).hasEntity()).isFalse();
+    }
+
+    @Test
+    void shouldRefuseAGeofenceThatIsExpensiveToTestForEachSubscriber() {
+        assertThatThrownBy(() -> Message.of(
+                        "car",
+                        valid().setGeofence(HostileGeometries.comb(1_800)).build(),
+                        0))
+                .hasMessageContaining("too complex for a message");
     }
 }

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -88,6 +89,18 @@ class EventsTest {
         fence("a", 0, 100, "enter,exit");
         assertThat(fix(0, -8 * YEAR)).containsExactly("enter a");
         assertThat(fix(200, -9 * YEAR)).containsExactly("exit a");
+    }
+
+    @Test
+    void shouldBoundTheWorkOfOneFixOverAllFencesAndReportTheExitLater() {
+        // a line along 86° N stays a few centimetres outside of each circle
+        double radius = new Location(0, 90).distance(new Location(0, 86)) - 0.05;
+        IntStream.range(0, 100).forEach(i -> fence("pole" + i, new Circle(new Location(0, 90), radius), "cross"));
+        fence("camp", new Circle(new Location(0, 86), 100), "exit");
+        fix("sledge", new Location(0, 86), 0, 0);
+
+        assertThatThrownBy(() -> fix("sledge", new Location(179, 86), 0, 1)).hasMessageContaining("too much work");
+        assertThat(fix("sledge", new Location(179, 85), 0, 2)).containsExactly("exit camp");
     }
 
     @Test
@@ -286,15 +299,12 @@ class EventsTest {
     }
 
     private Subscription fence(String name, double east, double radius, String detect, String... more) {
+        return fence(name, new Circle(at(east, 0), radius), detect, more);
+    }
+
+    private Subscription fence(String name, Circle circle, String detect, String... more) {
         List<String> properties = new ArrayList<>(List.of(more));
-        Collections.addAll(
-                properties,
-                "geofence",
-                GeofenceCodec.write(new Circle(at(east, 0), radius)),
-                "geofence-id",
-                name,
-                "detect",
-                detect);
+        Collections.addAll(properties, "geofence", GeofenceCodec.write(circle), "geofence-id", name, "detect", detect);
         Subscription subscription = new Subscription(
                 "c",
                 TopicFilter.parse("#"),

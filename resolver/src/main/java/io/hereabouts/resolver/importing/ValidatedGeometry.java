@@ -35,6 +35,18 @@ public record ValidatedGeometry(Geometry geometry, @Nullable String repaired) {
         }
     }
 
+    /**
+     * Validates a geometry that has come over the network, and bounds the work of doing so. Nothing is repaired.
+     *
+     * @throws IllegalArgumentException saying what is wrong
+     */
+    public static ValidatedGeometry ofSent(Geometry raw) {
+        refuseCollections(raw);
+        // only for its checks: an entity keeps the order of its positions
+        GeometryRules.canonical(raw.copy());
+        return of(raw, false);
+    }
+
     private static ValidatedGeometry cut(Geometry flat, boolean repair) {
         if (!Antimeridian.isUncut(flat)) {
             return validated(flat, null, repair);

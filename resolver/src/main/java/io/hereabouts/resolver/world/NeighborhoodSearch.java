@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.world;
 
+import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Reference;
@@ -69,7 +70,12 @@ public final class NeighborhoodSearch {
                 references.forEach(id -> geometries.add(held.of(id)));
 
                 StageSearch search = new StageSearch(stage, geometries, references, deadline);
-                found.add(isReferredTo(index) ? search.find(world, hold) : search.findIds(world));
+                try {
+                    found.add(isReferredTo(index) ? search.find(world, hold) : search.findIds(world));
+                } catch (TooComplexException e) {
+                    deadline.check();
+                    throw UnresolvableException.tooComplex(index, e);
+                }
                 reaches.add(search.reach());
             }
         }

@@ -17,6 +17,8 @@ import org.locationtech.jts.geom.Geometry;
  */
 final class StageSearch {
 
+    private static final int BOXES_AT_A_TIME = 10_000;
+
     private final Stage stage;
     private final PreparedStage prepared;
     private final Set<EntityId> excluded;
@@ -78,11 +80,18 @@ final class StageSearch {
             throws X, UnresolvableException {
         List<Envelope> merged = NearBoxes.merged(prepared.boxes());
         Set<EntityId> seen = new HashSet<>();
-        world.near(stage, merged, (id, geometry) -> {
-            if (merged.size() == 1 || seen.add(id)) {
-                each.accept(id, geometry);
+        // a search that finds nothing takes time too, so the deadline is checked between batches of boxes
+        for (int from = 0; from < merged.size(); from += BOXES_AT_A_TIME) {
+            if (from > 0) {
+                deadline.check();
             }
-        });
+            world.near(stage, merged.subList(from, Math.min(merged.size(), from + BOXES_AT_A_TIME)), (id, geometry) -> {
+                deadline.spend(1);
+                if (merged.size() == 1 || seen.add(id)) {
+                    each.accept(id, geometry);
+                }
+            });
+        }
     }
 
     /** Which candidates count. */
@@ -96,14 +105,7 @@ final class StageSearch {
 
     private boolean isIn(Geometry candidate) throws UnresolvableException {
         deadline.check();
-        int[] pairs = {0};
-        return prepared.holds(candidate.getEnvelopeInternal(), reference -> {
-            // the deadline has just been checked for the candidate
-            if (pairs[0]++ > 0) {
-                deadline.check();
-            }
-            return reference.satisfies(candidate, stage.where());
-        });
+        return prepared.holds(candidate, deadline);
     }
 
     private static List<EntityId> sortedDistinct(List<EntityId> ids) {

@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.world;
 
+import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 
 /**
@@ -17,7 +18,9 @@ public final class UnresolvableException extends Exception {
         /** The neighborhood has more entities than allowed, or more references. */
         TOO_MANY_ENTITIES,
         /** The resolution took longer than allowed. */
-        TOO_SLOW
+        TOO_SLOW,
+        /** Comparing a reference with one entity would take too much time or memory. */
+        TOO_COMPLEX
     }
 
     private final Reason reason;
@@ -57,6 +60,11 @@ public final class UnresolvableException extends Exception {
                 Reason.TOO_SLOW,
                 "$",
                 "resolution took longer than the limit of " + limits.maxTime().toMillis() + " ms");
+    }
+
+    static UnresolvableException tooComplex(int stage, TooComplexException cause) {
+        return new UnresolvableException(
+                Reason.TOO_COMPLEX, "$.stages[" + stage + "]", String.valueOf(cause.getMessage()));
     }
 
     public Reason reason() {

@@ -3,8 +3,12 @@ package io.hereabouts.resolver.importing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.GeometryRules;
+import io.hereabouts.model.geometry.PreparedReference;
+import io.hereabouts.model.neighborhood.Condition;
+import io.hereabouts.model.neighborhood.Relation;
 import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.testkit.city.RealCity;
 import java.io.InputStream;
@@ -71,5 +75,16 @@ final class RealGeometriesTest {
         ImportRules rules = new ImportRules(
                 IdRule.ofFeature(), CategoryRule.constant(Category.of("k")), DuplicateIds.LAST_WINS, repair);
         return ReadFile.of(new GeoJsonFile(file, rules));
+    }
+
+    @Test
+    void shouldNotFindAnAreaWithAThousandHolesTooComplex() throws Exception {
+        Geometry area = read("neukoelln-lane_area-1000holes.geojson.gz", false)
+                .entity("area")
+                .geometry();
+
+        assertThat(new PreparedReference(GeometryRules.canonical(area.copy()))
+                        .satisfies(area, new Condition.Related(Relation.EQUALS, 0, null), WorkBudget.UNLIMITED))
+                .isTrue();
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.resolver.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geometry.GeodesicProximity;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -82,8 +83,10 @@ final class GeodesicProximityTest {
         double tolerance = 0.001 + 1e-6 * distance;
         String pair = a + " and " + b + " at " + distance;
         GeodesicProximity prepared = new GeodesicProximity(a);
-        assertThat(prepared.isWithin(b, distance + tolerance)).as(pair).isTrue();
-        assertThat(distance > tolerance && prepared.isWithin(b, distance - tolerance))
+        assertThat(prepared.isWithin(b, distance + tolerance, WorkBudget.UNLIMITED))
+                .as(pair)
+                .isTrue();
+        assertThat(distance > tolerance && prepared.isWithin(b, distance - tolerance, WorkBudget.UNLIMITED))
                 .as(pair)
                 .isFalse();
     }

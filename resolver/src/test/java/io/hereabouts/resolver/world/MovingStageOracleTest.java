@@ -2,6 +2,7 @@ package io.hereabouts.resolver.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Intersection;
@@ -90,10 +91,10 @@ final class MovingStageOracleTest {
                 assertThat(area.covers(at)).as("%s", at).isEqualTo(expected);
                 if (expected) {
                     assertThat(area.boxes()).anyMatch(box -> box.covers(at.lon(), at.lat()));
-                    assertThat(area.isNear(from, from.distance(at) + 0.01))
+                    assertThat(area.isNear(from, from.distance(at) + 0.01, WorkBudget.forOneLocation()))
                             .as("%s near %s", from, at)
                             .isTrue();
-                    assertThat(area.isCrossedBy(from, to))
+                    assertThat(area.isCrossedBy(from, to, WorkBudget.forOneLocation()))
                             .as("%s to %s", from, to)
                             .isTrue();
                 }
@@ -109,12 +110,14 @@ final class MovingStageOracleTest {
         Location at111Metres = new Location(13.004, 52.006);
         Location at56Metres = new Location(13.004, 52.0055);
 
-        assertThat(near.isNear(at111Metres, 32)).isTrue();
-        assertThat(near.isNear(at111Metres, 31)).isFalse();
-        assertThat(far.isNear(at56Metres, 25)).isTrue();
-        assertThat(far.isNear(at56Metres, 24)).isFalse();
-        assertThat(near.isCrossedBy(at111Metres, new Location(13, 52.006))).isFalse();
-        assertThat(far.isCrossedBy(at56Metres, new Location(13.003, 52.001))).isFalse();
+        assertThat(near.isNear(at111Metres, 32, WorkBudget.forOneLocation())).isTrue();
+        assertThat(near.isNear(at111Metres, 31, WorkBudget.forOneLocation())).isFalse();
+        assertThat(far.isNear(at56Metres, 25, WorkBudget.forOneLocation())).isTrue();
+        assertThat(far.isNear(at56Metres, 24, WorkBudget.forOneLocation())).isFalse();
+        assertThat(near.isCrossedBy(at111Metres, new Location(13, 52.006), WorkBudget.forOneLocation()))
+                .isFalse();
+        assertThat(far.isCrossedBy(at56Metres, new Location(13.003, 52.001), WorkBudget.forOneLocation()))
+                .isFalse();
     }
 
     @Test
@@ -127,9 +130,11 @@ final class MovingStageOracleTest {
         Location to = new Location(-179.997, 0);
         Location at111Metres = new Location(-179.999, 0);
 
-        assertThat(new Intersection(new Circle(at111Metres, 90), road).isCrossedBy(from, to))
+        assertThat(new Intersection(new Circle(at111Metres, 90), road)
+                        .isCrossedBy(from, to, WorkBudget.forOneLocation()))
                 .isTrue();
-        assertThat(new Intersection(new Circle(at111Metres, 70), road).isCrossedBy(from, to))
+        assertThat(new Intersection(new Circle(at111Metres, 70), road)
+                        .isCrossedBy(from, to, WorkBudget.forOneLocation()))
                 .isFalse();
     }
 }

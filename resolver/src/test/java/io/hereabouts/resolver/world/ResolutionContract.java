@@ -1,17 +1,22 @@
 package io.hereabouts.resolver.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.world.UnresolvableException.Reason;
+import io.hereabouts.testkit.fuzz.HostileGeometries;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -338,5 +343,57 @@ public abstract class ResolutionContract extends WorldFixture {
                 .containsExactly("bus");
         assertThat(resolve(stage("bus", List.of("kiosk"), "{\"relation\":\"disjoint\"}")))
                 .hasSize(2);
+    }
+
+    @Test
+    void shouldRefuseToCompareSimpleGeometriesThatCrossEachOtherTooOften() throws Exception {
+        put("river", "river", HostileGeometries.serpentine(500));
+        String comb = HostileGeometries.comb(300);
+
+        assertThatThrownBy(() -> resolve(inline(comb, "river", "'relation':'relate','pattern':'1********'")))
+                .isInstanceOf(UnresolvableException.class)
+                .hasMessageStartingWith("$.stages[0]: the geometries are too complex to compare");
+        assertThat(resolve(inline(comb, "river", "'relation':'intersects'"))).containsExactly("river");
+    }
+
+    @Test
+    void shouldRefuseToNodeATangledEntity() throws Exception {
+        put("zone", "zone", HostileGeometries.ZONE);
+        put("track", "track", HostileGeometries.zigzag(800));
+
+        assertThatThrownBy(() -> resolve(stage("track", List.of("zone"), "{\"relation\":\"crosses\"}")))
+                .hasMessageContaining("too complex to compare");
+        assertThatThrownBy(() -> resolve(stage("zone", List.of("track"), "{\"relation\":\"crosses\"}")))
+                .hasMessageContaining("too complex to compare");
+    }
+
+    @Test
+    void shouldRelateARouteThatRepeatsAndCrossesItself() throws Exception {
+        put("zone", "zone", HostileGeometries.ZONE);
+        Random noise = new Random(1);
+        String tenLaps = IntStream.range(0, 1_000)
+                .mapToObj(i -> (float) (Math.cos(i * Math.PI / 50) + noise.nextDouble(0.01)) + " "
+                        + (float) Math.sin(i * Math.PI / 50))
+                .collect(Collectors.joining(",", "LINESTRING(", ")"));
+
+        assertThat(resolve(inline(tenLaps, "zone", "'relation':'crosses'"))).containsExactly("zone");
+    }
+
+    @Test
+    void shouldEndASingleDistanceTestAtTheDeadline() throws Exception {
+        world.close();
+        world = newWorld(new ResolutionLimits(MAX_ENTITIES, Duration.ofMillis(300)));
+        put("border", "border", "LINESTRING (0 87, 179 87)");
+
+        // a few metres less than the distance, all along the lines
+        assertThatThrownBy(() -> resolve(
+                        inline(HostileGeometries.parallels(100), "border", "'relation':'dwithin','distance':111680")))
+                .hasMessageContaining("took longer than the limit");
+    }
+
+    private static String inline(String wkt, String category, String where) {
+        return ("{'stages':[{'references':[{'wkt':'" + wkt + "'}],'categories':['" + category + "'],'where':{" + where
+                        + "}}]}")
+                .replace('\'', '"');
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.resolver.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Antimeridian;
 import io.hereabouts.model.geometry.PreparedReference;
 import io.hereabouts.model.neighborhood.Condition;
@@ -37,7 +38,8 @@ final class WrappedGeometryTest {
                 compared++;
                 String matrix = oracle.matrix(a, b).toString();
                 assertThat(new PreparedReference(cutB)
-                                .satisfies(cutA, new Condition.Related(Relation.RELATE, 0, matrix)))
+                                .satisfies(
+                                        cutA, new Condition.Related(Relation.RELATE, 0, matrix), WorkBudget.UNLIMITED))
                         .as("seed %d: %s and %s are %s", seed, cutA, cutB, matrix)
                         .isTrue();
             }

@@ -63,6 +63,10 @@ public final class GeometryCodec {
         int depth = 0;
         for (int i = 0; i < wkt.length(); i++) {
             char c = wkt.charAt(i);
+            if (c == '#') {
+                // JTS would skip the rest of the line, in which closing parentheses could hide the real depth
+                throw new IllegalArgumentException("not WKT: unexpected '#' at column " + (i + 1));
+            }
             depth += c == '(' ? 1 : c == ')' ? -1 : 0;
             if (depth > MAX_DEPTH) {
                 throw new IllegalArgumentException("nested deeper than " + MAX_DEPTH);

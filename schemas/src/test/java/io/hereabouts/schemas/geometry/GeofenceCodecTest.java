@@ -2,18 +2,22 @@ package io.hereabouts.schemas.geometry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.testkit.fuzz.HostileGeometries;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GeofenceCodecTest {
@@ -152,5 +156,28 @@ class GeofenceCodecTest {
             assertThat(e.getMessage()).isNotBlank();
             return null;
         }
+    }
+
+    static Stream<String> tooComplex() {
+        return Stream.of(
+                HostileGeometries.bandWithCrossingHoles(200),
+                HostileGeometries.slantedComb(1_600),
+                HostileGeometries.combOverAntimeridian(1_400),
+                HostileGeometries.overlappingTriangles(800));
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("tooComplex")
+    void shouldRefuseAGeofenceThatIsTooComplexWhetherSentOrStored(String wkt) {
+        assertThatThrownBy(() -> GeofenceCodec.readSent(wkt)).hasMessageStartingWith("geometry is too complex");
+        assertThatThrownBy(() -> GeofenceCodec.read(wkt)).hasMessageStartingWith("geometry is too complex");
+    }
+
+    @Test
+    void shouldRefuseNestingThatACommentHides() {
+        String wkt =
+                "#" + ")".repeat(1_500) + "\n" + "GEOMETRYCOLLECTION(".repeat(1_500) + "POINT(0 0)" + ")".repeat(1_500);
+
+        assertThatThrownBy(() -> GeofenceCodec.readLocation(wkt)).hasMessage("not WKT: unexpected '#' at column 1");
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.testkit.oracle;
 
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
@@ -56,7 +57,7 @@ public final class EventOracle {
                         && after == null
                         && last != null
                         && time - last.time <= MAX_CROSSING_MILLIS
-                        && area.isCrossedBy(last.location, location);
+                        && area.isCrossedBy(last.location, location, WorkBudget.UNLIMITED);
         });
         return events;
     }
@@ -68,7 +69,9 @@ public final class EventOracle {
     /** The first fix inside since the last one that was clearly outside. */
     private @Nullable Fix enter(List<Fix> history) {
         Fix first = null;
-        for (int i = history.size() - 1; i >= 0 && area.isNear(history.get(i).location, detection.hysteresis()); i--) {
+        for (int i = history.size() - 1;
+                i >= 0 && area.isNear(history.get(i).location, detection.hysteresis(), WorkBudget.UNLIMITED);
+                i--) {
             first = area.covers(history.get(i).location) ? history.get(i) : first;
         }
         return first;
