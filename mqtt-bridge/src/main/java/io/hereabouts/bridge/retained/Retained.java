@@ -11,6 +11,7 @@ import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -33,16 +34,19 @@ final class Retained {
     private final RecordRef ref;
     private final @Nullable Location location;
     private final @Nullable String user;
+    private final int geofenceCharacters;
 
     private Retained(
             RetainedKey key,
             SourcePosition position,
             byte[] framed,
             RecordRef ref,
-            @Nullable Location location,
+            Message message,
             @Nullable String user) {
         this.user = user;
-        this.location = location;
+        this.location = message.location();
+        this.geofenceCharacters =
+                Objects.toString(message.publication().getGeofence(), "").length();
         this.key = key;
         this.position = position;
         this.framed = framed;
@@ -63,7 +67,7 @@ final class Retained {
                 ? null
                 : new String(header.value(), StandardCharsets.UTF_8).intern();
         return new Retained(
-                key, position, record.value(), RecordRef.of(log, record, publication), message.location(), user);
+                key, position, record.value(), RecordRef.of(log, record, publication), message, user);
     }
 
     /** The user who published it; null if it was written without a security file, or not by an edge. */
@@ -91,9 +95,20 @@ final class Retained {
         return location;
     }
 
-    /** False if the geofence, which may be null, cannot cover it. */
+    /** The length of the message's geofence, which {@link #message} has to parse; 0 if there is none. */
+    int geofenceCharacters() {
+        return geofenceCharacters;
+    }
+
+    /** False if the geofence cannot cover the publication. Makes no expensive test, because no client is charged. */
     boolean mayBeIn(@Nullable Geofence geofence) {
-        return geofence == null || (location != null && (!(geofence instanceof Area area) || area.covers(location)));
+        Location at = location;
+        if (at != null && geofence instanceof Area area) {
+            return area.isCheap()
+                    ? area.covers(at)
+                    : area.boxes().stream().anyMatch(box -> box.covers(at.lon(), at.lat()));
+        }
+        return geofence == null || at != null;
     }
 
     public RetainedKey key() {

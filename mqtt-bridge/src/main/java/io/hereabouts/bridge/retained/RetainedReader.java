@@ -3,6 +3,7 @@ package io.hereabouts.bridge.retained;
 import io.hereabouts.bridge.neighborhood.MembershipCache;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicFollower;
@@ -14,6 +15,9 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -174,10 +178,32 @@ final class RetainedReader implements RetainedDeliveries.Requests {
         });
     }
 
-    private void deliver(List<RetainedCandidate> due, RetainedDeliveries deliveries) {
-        for (int i = 0; i < due.size(); i += BATCH) {
-            List<RetainedCandidate> batch = due.subList(i, Math.min(due.size(), i + BATCH));
-            runtime.loop().execute(() -> deliveries.deliver(batch, runtime.now()));
+    private void deliver(List<RetainedCandidate> due, RetainedDeliveries deliveries) throws InterruptedException {
+        inBatches(due, runtime.loop(), batch -> deliveries.deliver(batch, runtime.now()));
+    }
+
+    /**
+     * Passes candidates to the edge loop in short tasks. The loop parses their geofences, so this method waits after
+     * each {@link GeofenceCodec#MAX_BYTES} of geofences. Otherwise other clients' tasks would queue behind all of them.
+     */
+    static void inBatches(List<RetainedCandidate> due, Executor loop, Consumer<List<RetainedCandidate>> deliver)
+            throws InterruptedException {
+        int from = 0;
+        int characters = 0;
+        for (int to = 1; to <= due.size(); to++) {
+            characters += due.get(to - 1).retained().geofenceCharacters();
+            boolean mustWait = characters >= GeofenceCodec.MAX_BYTES;
+            if (mustWait || to - from == BATCH || to == due.size()) {
+                List<RetainedCandidate> batch = due.subList(from, to);
+                loop.execute(() -> deliver.accept(batch));
+                from = to;
+            }
+            if (mustWait) {
+                CountDownLatch delivered = new CountDownLatch(1);
+                loop.execute(delivered::countDown);
+                delivered.await();
+                characters = 0;
+            }
         }
     }
 }

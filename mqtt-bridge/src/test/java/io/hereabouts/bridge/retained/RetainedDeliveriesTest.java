@@ -18,9 +18,12 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -210,5 +213,21 @@ class RetainedDeliveriesTest {
         Message message = new Message("e", retained.message().publication(), 0, null, null);
         assertThat(new Outbound.Publish(recipient, message, 1, false, 0, UserPropertyNames.DEFAULT).retain())
                 .isEqualTo(retain);
+    }
+
+    @Test
+    void shouldParseFewGeofencesInOneTaskOfTheEdgeLoop() throws Exception {
+        byte[] framed = Framing.encode(Publication.newBuilder(RetainedRecord.publication("a", "x", null))
+                .setGeofence("CIRCLE (0 0," + " ".repeat(20_000) + "1)")
+                .build());
+        Retained fenced = Retained.of(retained.key(), at(1), RetainedRecord.record(framed));
+        List<Integer> sizes = new ArrayList<>();
+
+        RetainedReader.inBatches(
+                Collections.nCopies(5, new RetainedCandidate(fenced, Set.of(), Map.of())),
+                Runnable::run,
+                batch -> sizes.add(batch.size()));
+
+        assertThat(sizes).containsExactly(2, 2, 1);
     }
 }
