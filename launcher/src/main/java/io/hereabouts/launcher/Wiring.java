@@ -49,6 +49,7 @@ public record Wiring(
         ResolverConfig resolver = problems.collect(() -> ResolverConfig.withDefaults(kafka, topics)
                 .withThreads(settings.resolver().threads())
                 .withLinger(settings.neighborhood().linger())
+                .withStuckAfter(settings.neighborhood().maxTime().plusSeconds(30))
                 .withEdgeExpiry(settings.edge().expiry()));
         ResolutionLimits resolution = problems.collect(() -> new ResolutionLimits(
                 settings.neighborhood().maxEntities(), settings.neighborhood().maxTime()));

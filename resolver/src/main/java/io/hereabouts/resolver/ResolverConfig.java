@@ -17,6 +17,7 @@ import java.util.List;
  * @param sessionTimeout after how long without a heartbeat another resolver takes over, 1 s to 5 min
  * @param edgeExpiry after how long without a heartbeat an edge has expired and its state is removed, at least 1 s
  * @param maxPending how many requests may be unfinished before no more are read, at least 1
+ * @param stuckAfter the CPU time without progress after which a thread fails liveness; more than a resolution may take
  */
 public record ResolverConfig(
         KafkaConnection kafka,
@@ -26,7 +27,8 @@ public record ResolverConfig(
         Duration linger,
         Duration sessionTimeout,
         int maxPending,
-        Duration edgeExpiry) {
+        Duration edgeExpiry,
+        Duration stuckAfter) {
 
     private static final Duration SHORTEST_EXPIRY = Duration.ofSeconds(1);
 
@@ -59,7 +61,7 @@ public record ResolverConfig(
 
     /**
      * The defaults: group {@code <prefix>resolver}, 2 threads, slices stay 1 min, session timeout 10 s, 10,000
-     * unfinished requests, edges expire after 1 h.
+     * unfinished requests, edges expire after 1 h, a thread is stuck after 1 min.
      */
     public static ResolverConfig withDefaults(KafkaConnection kafka, TopicCatalogue topics) {
         return new ResolverConfig(
@@ -70,13 +72,22 @@ public record ResolverConfig(
                 Duration.ofMinutes(1),
                 Duration.ofSeconds(10),
                 10_000,
-                Duration.ofHours(1));
+                Duration.ofHours(1),
+                Duration.ofMinutes(1));
     }
 
     /** The same for another generation of the Kafka topics. */
     public ResolverConfig at(Generation generation) {
         return new ResolverConfig(
-                kafka, topics.at(generation), groupId, threads, linger, sessionTimeout, maxPending, edgeExpiry);
+                kafka,
+                topics.at(generation),
+                groupId,
+                threads,
+                linger,
+                sessionTimeout,
+                maxPending,
+                edgeExpiry,
+                stuckAfter);
     }
 
     /** The consumer group: one for each generation. */
@@ -86,21 +97,31 @@ public record ResolverConfig(
 
     /** The same with another number of neighborhoods that are resolved at the same time. */
     public ResolverConfig withThreads(int newThreads) {
-        return new ResolverConfig(kafka, topics, groupId, newThreads, linger, sessionTimeout, maxPending, edgeExpiry);
+        return new ResolverConfig(
+                kafka, topics, groupId, newThreads, linger, sessionTimeout, maxPending, edgeExpiry, stuckAfter);
     }
 
     /** The same with another linger time. */
     public ResolverConfig withLinger(Duration newLinger) {
-        return new ResolverConfig(kafka, topics, groupId, threads, newLinger, sessionTimeout, maxPending, edgeExpiry);
+        return new ResolverConfig(
+                kafka, topics, groupId, threads, newLinger, sessionTimeout, maxPending, edgeExpiry, stuckAfter);
     }
 
     /** The same with another session timeout. */
     public ResolverConfig withSessionTimeout(Duration newTimeout) {
-        return new ResolverConfig(kafka, topics, groupId, threads, linger, newTimeout, maxPending, edgeExpiry);
+        return new ResolverConfig(
+                kafka, topics, groupId, threads, linger, newTimeout, maxPending, edgeExpiry, stuckAfter);
     }
 
     /** The same with another expiry time of edges. */
     public ResolverConfig withEdgeExpiry(Duration newExpiry) {
-        return new ResolverConfig(kafka, topics, groupId, threads, linger, sessionTimeout, maxPending, newExpiry);
+        return new ResolverConfig(
+                kafka, topics, groupId, threads, linger, sessionTimeout, maxPending, newExpiry, stuckAfter);
+    }
+
+    /** The same with another CPU time after which a thread is stuck. */
+    public ResolverConfig withStuckAfter(Duration cpuTime) {
+        return new ResolverConfig(
+                kafka, topics, groupId, threads, linger, sessionTimeout, maxPending, edgeExpiry, cpuTime);
     }
 }

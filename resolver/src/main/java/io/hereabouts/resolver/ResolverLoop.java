@@ -7,6 +7,7 @@ import io.hereabouts.resolver.filters.InterestProcessor;
 import io.hereabouts.resolver.filters.ResolutionExecutor;
 import io.hereabouts.resolver.filters.StateRestorer;
 import io.hereabouts.resolver.filters.StateRestorer.Restored;
+import io.hereabouts.resolver.filters.ThreadWatchdog;
 import io.hereabouts.resolver.ownership.PartitionAssignment;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.feed.EntitiesFeed;
@@ -66,6 +67,7 @@ final class ResolverLoop implements PerGeneration.Part {
     private final FilterWriter writer;
     private final ResolutionExecutor resolutions;
     private final KafkaPing ping;
+    private final ThreadWatchdog watchdog;
     private final StateRestorer restorer;
     private final Thread thread = new Thread(this::run, "hereabouts-resolver");
     /** Opens when it is ready for the first time, or never will be. */
@@ -112,10 +114,12 @@ final class ResolverLoop implements PerGeneration.Part {
         this.feed = feed;
         this.meters = meters;
         this.interestPartitions = interestPartitions;
+        this.watchdog = new ThreadWatchdog(config.stuckAfter());
         this.writer = new FilterWriter(config.kafka(), config.topics(), metrics);
-        this.resolutions = new ResolutionExecutor(world, config.topics().partitions(), config.threads(), metrics);
-        this.restorer =
-                new StateRestorer(config.kafka(), config.topics(), config.linger(), writer, resolutions, metrics);
+        this.resolutions =
+                new ResolutionExecutor(world, config.topics().partitions(), config.threads(), metrics, watchdog);
+        this.restorer = new StateRestorer(
+                config.kafka(), config.topics(), config.linger(), writer, resolutions, metrics, watchdog);
         this.consumer = new KafkaConsumer<>(consumerSettings(config));
         this.ping = new KafkaPing(config.kafka(), "hereabouts-resolver-health");
     }
@@ -156,7 +160,7 @@ final class ResolverLoop implements PerGeneration.Part {
     public Optional<String> dead() {
         return ended && !closing
                 ? Optional.of("Thread " + thread.getName() + " has died")
-                : Optional.ofNullable(expiry).flatMap(TopicFollower::dead);
+                : Optional.ofNullable(expiry).flatMap(TopicFollower::dead).or(watchdog::stuck);
     }
 
     /** A standby resolver, for which there are no partitions, is ready. */
@@ -177,7 +181,7 @@ final class ResolverLoop implements PerGeneration.Part {
 
     private void run() {
         try {
-            follow();
+            watchdog.watch(this::follow);
         } finally {
             ended = true;
             readyOrStopped.countDown();
@@ -189,6 +193,7 @@ final class ResolverLoop implements PerGeneration.Part {
     private void follow() {
         consumer.subscribe(List.of(config.topics().interests()), new Listener());
         while (!closing) {
+            watchdog.progress();
             try {
                 step();
             } catch (InterruptedException e) {
@@ -266,7 +271,10 @@ final class ResolverLoop implements PerGeneration.Part {
         consumer.resume(consumer.assignment());
         PartitionAssignment assignment =
                 new PartitionAssignment(config.topics().interests(), consumer.assignment(), interestPartitions);
-        Restored next = restorer.restore(consumer, assignment, config.sessionTimeout(), () -> closing);
+        Restored next = restorer.restore(consumer, assignment, config.sessionTimeout(), () -> {
+            watchdog.progress();
+            return closing;
+        });
         if (next == null) {
             return;
         }

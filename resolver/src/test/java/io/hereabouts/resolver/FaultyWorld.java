@@ -39,6 +39,8 @@ final class FaultyWorld implements WorldModel {
 
     volatile boolean down;
     volatile boolean tooMuch;
+    /** While true, a resolution keeps its thread busy. */
+    volatile boolean spinning;
 
     FaultyWorld(WorldModel world) {
         this.world = world;
@@ -53,6 +55,9 @@ final class FaultyWorld implements WorldModel {
     public Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown)
             throws UnresolvableException, WorldUnavailableException {
         resolutions.incrementAndGet();
+        while (spinning) {
+            Thread.onSpinWait();
+        }
         if (down) {
             throw new WorldUnavailableException(
                     "PostGIS at localhost:5432: connection refused", new SQLException("connection refused"));

@@ -24,7 +24,8 @@ class ResolverConfigTest {
                         Duration.ofMinutes(1),
                         Duration.ofSeconds(10),
                         10_000,
-                        Duration.ofHours(1)));
+                        Duration.ofHours(1),
+                        Duration.ofMinutes(1)));
     }
 
     @Test
@@ -37,7 +38,8 @@ class ResolverConfigTest {
                         Duration.ofMillis(-1),
                         Duration.ofMillis(999),
                         0,
-                        Duration.ofMillis(999)))
+                        Duration.ofMillis(999),
+                        Duration.ofMinutes(1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll(
                         "resolver.group is blank",

@@ -3,6 +3,9 @@ package io.hereabouts.resolver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -11,10 +14,15 @@ import io.hereabouts.resolver.filters.FilterMetrics;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.Generation;
+import io.hereabouts.testkit.fuzz.HostileGeometries;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Whatever is in its way, a resolver takes over as soon as it can, and says so if it cannot. */
@@ -72,5 +80,46 @@ class StateRestoreIT extends ResolverFixture {
         assertThat(loop.awaitReady(Duration.ofDays(1)))
                 .as("nobody waits for a thread that has ended")
                 .isFalse();
+    }
+
+    @Test
+    void shouldRefuseStoredInterestsThatAreTooComplexAndServeTheOthers() throws Exception {
+        city.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
+                EntityId.of("square"),
+                GeometryCodec.readWkt(HostileGeometries.ZONE),
+                new TreeSet<>(List.of(Category.of("zone")))))));
+        List<Long> stored = Stream.of(HostileGeometries.zigzag(2_200), HostileGeometries.star(2_200))
+                .map(wkt -> "{\"stages\":[{\"references\":[{\"wkt\":\"" + wkt
+                        + "\"}],\"categories\":[\"zone\"],\"where\":{\"relation\":\"crosses\"}}],\"select\":[0]}")
+                .map(text -> edge.send(
+                        new Interest(NeighborhoodId.ofCanonical(text), TopicFilter.parse("#"), edge.id), text))
+                .toList();
+
+        launch(Duration.ofMinutes(1));
+
+        assertThat(edge.answer(edge.join(ZONE, "air/#")).getReasonCode()).isZero();
+        stored.forEach(
+                request -> assertThat(edge.answer(request).getReasonString()).contains("geometry is too complex"));
+    }
+
+    @Test
+    void shouldFailLivenessWhenAWorkerIsStuckButNotWhenItWaits() throws Exception {
+        Duration stuckAfter = Duration.ofMillis(500);
+        Resolver resolver = open(
+                Resolver.launch(ResolverConfig.withDefaults(kafka, topics).withStuckAfter(stuckAfter), world, meters));
+        edge.answer(edge.join(TestCity.sensorsIn("zone/1"), "air/#"));
+        world.hold(ZONE.id());
+        edge.join(ZONE, "air/#");
+        await().during(stuckAfter.multipliedBy(2)).until(() -> resolver.dead().isEmpty());
+
+        world.spinning = true;
+        try {
+            edge.join(TestCity.sensorsIn("zone/2"), "air/#");
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> resolver.dead().orElse("").matches("Thread .*worker-. is stuck.*"));
+        } finally {
+            world.spinning = false;
+        }
+        await().until(() -> resolver.dead().isEmpty());
     }
 }

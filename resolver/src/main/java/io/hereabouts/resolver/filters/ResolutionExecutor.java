@@ -50,9 +50,12 @@ public final class ResolutionExecutor implements AutoCloseable {
     private final FilterMetrics metrics;
     private final int threads;
     private final ExecutorService workers;
+    private final ThreadWatchdog watchdog;
 
     /** @param partitions of {@code filters} */
-    public ResolutionExecutor(WorldModel world, int partitions, int threads, FilterMetrics metrics) {
+    public ResolutionExecutor(
+            WorldModel world, int partitions, int threads, FilterMetrics metrics, ThreadWatchdog watchdog) {
+        this.watchdog = watchdog;
         this.world = world;
         this.partitions = partitions;
         this.threads = threads;
@@ -76,7 +79,7 @@ public final class ResolutionExecutor implements AutoCloseable {
 
     /** Runs a task that calls {@link #resolve} on the pool. */
     void execute(Runnable task) {
-        workers.execute(task);
+        workers.execute(() -> watchdog.watch(task));
     }
 
     /** The version of the world; 0 if it cannot be asked. */

@@ -45,6 +45,7 @@ public final class StateRestorer {
     private final FilterWriter writer;
     private final ResolutionExecutor resolutions;
     private final FilterMetrics metrics;
+    private final ThreadWatchdog watchdog;
 
     /** @param linger how long the slices of a neighborhood stay after its last interest */
     public StateRestorer(
@@ -53,7 +54,9 @@ public final class StateRestorer {
             Duration linger,
             FilterWriter writer,
             ResolutionExecutor resolutions,
-            FilterMetrics metrics) {
+            FilterMetrics metrics,
+            ThreadWatchdog watchdog) {
+        this.watchdog = watchdog;
         this.kafka = kafka;
         this.topics = topics;
         this.linger = linger;
@@ -91,7 +94,11 @@ public final class StateRestorer {
                     topics.partitions(),
                     linger.toMillis(),
                     resolutions.refreshThreads(),
-                    ResolutionExecutor::footprint);
+                    descriptor -> {
+                        // one step may parse all stored descriptors
+                        watchdog.progress();
+                        return ResolutionExecutor.footprint(descriptor);
+                    });
             InterestProcessor processor =
                     new InterestProcessor(registry, interests, epoch, writer, resolutions, metrics);
             restored = new Restored(epoch, processor, follower(filters, record -> read(record, processor), epoch));
@@ -100,7 +107,7 @@ public final class StateRestorer {
             epoch.claim(consumer);
             restored.filters().start();
             processor.reconcile(worldVersion);
-            WorldChangeFollower.start(resolutions.world(), processor, epoch);
+            WorldChangeFollower.start(resolutions.world(), processor, epoch, watchdog);
             metrics.takeover();
             LOG.info(
                     "Restored {} of {} partitions of {} in {} ms: epoch {}, {} neighborhoods",

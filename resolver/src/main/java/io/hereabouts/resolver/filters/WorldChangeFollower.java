@@ -19,25 +19,27 @@ final class WorldChangeFollower {
 
     private WorldChangeFollower() {}
 
-    static void start(WorldModel world, InterestProcessor processor, OwnershipEpoch epoch) {
+    static void start(WorldModel world, InterestProcessor processor, OwnershipEpoch epoch, ThreadWatchdog watchdog) {
         Thread thread = new Thread(
-                () -> {
+                () -> watchdog.watch(() -> {
                     try {
-                        follow(world, processor, epoch);
+                        follow(world, processor, epoch, watchdog);
                     } catch (InterruptedException | RuntimeException | Error e) {
                         // a part of a change may have been lost, so the state is restored
                         LOG.error("Failed to apply a change of the world", e);
                         epoch.fail(e);
                     }
-                },
+                }),
                 "hereabouts-world-changes");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private static void follow(WorldModel world, InterestProcessor processor, OwnershipEpoch epoch)
+    private static void follow(
+            WorldModel world, InterestProcessor processor, OwnershipEpoch epoch, ThreadWatchdog watchdog)
             throws InterruptedException {
         while (epoch.isOpen()) {
+            watchdog.progress();
             List<WorldChange> changes = List.of();
             try {
                 if (!processor.isChecked()) {
@@ -51,7 +53,10 @@ final class WorldChangeFollower {
                 LOG.error("Failed to read the changes of the world; retrying", e);
                 TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF.toMillis());
             }
-            changes.forEach(processor::changed);
+            for (WorldChange change : changes) {
+                processor.changed(change);
+                watchdog.progress();
+            }
         }
     }
 }

@@ -92,7 +92,8 @@ class ThreadFailuresIT {
         epoch.offsets().begin(0, 0);
         NeighborhoodDescriptor zone = TestCity.sensorsIn("zone/0");
         try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
-                ResolutionExecutor resolutions = new ResolutionExecutor(world, 1, 1, metrics)) {
+                ResolutionExecutor resolutions =
+                        new ResolutionExecutor(world, 1, 1, metrics, new ThreadWatchdog(Duration.ofMinutes(1)))) {
             world.apply(ChangeSet.upsert(TestCity.entities(1, 100)));
             FilterWriter closed = new FilterWriter(kafka, TOPICS, metrics);
             closed.close();
