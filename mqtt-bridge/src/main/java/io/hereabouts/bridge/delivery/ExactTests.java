@@ -8,6 +8,7 @@ import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.mqtt.DropReason;
@@ -128,6 +129,8 @@ final class ExactTests {
             if (account.quota.tryStart(estimate)) {
                 try {
                     return test.getAsBoolean();
+                } catch (TooComplexException e) {
+                    LOG.debug("Client {} has exceeded the work for one location: {}", client, e.getMessage());
                 } catch (RuntimeException | StackOverflowError e) {
                     // Stopping the edge would not help: the next edge would fail on the same session and message.
                     LOG.error("Unexpected error while testing a message for client {}", client, e);

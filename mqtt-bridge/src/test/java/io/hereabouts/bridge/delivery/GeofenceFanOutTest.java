@@ -16,11 +16,17 @@ import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Region;
+import io.hereabouts.model.geofence.StageArea;
+import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.neighborhood.Quantifier;
+import io.hereabouts.model.neighborhood.Relation;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -169,5 +175,23 @@ class GeofenceFanOutTest {
         for (int i = 0; i < 30_000; i++) {
             assertThat(recipients("a", null, null)).containsExactly("ordinary");
         }
+    }
+
+    @Test
+    void shouldAbortTheSessionOfAClientWhoseMovingStageExceedsItsWorkBudget() {
+        Area stage = new StageArea(
+                new Condition.Related(Relation.DWITHIN, 446_767, null),
+                Quantifier.ANY,
+                List.of(GeometryCodec.readWkt(HostileGeometries.parallels(1_200))));
+        Message atThePole = new Message("e", ScriptedLog.publication("1", 1, 0), 0, new Location(0, 90), null);
+        ExactTests tests = new ExactTests(
+                table, sessions, new EdgeMetrics(meters), new CpuQuotas(() -> nanos += nanosPerTest, () -> 0));
+
+        tests.detect("costly", atThePole, () -> stage.covers(new Location(0, 90)));
+
+        assertThat(sessions.abortedClients()).containsExactly("costly");
+        assertThat(meters.counter("hereabouts.edge.dropped", "reason", "too_costly", "qos", "1")
+                        .count())
+                .isOne();
     }
 }
