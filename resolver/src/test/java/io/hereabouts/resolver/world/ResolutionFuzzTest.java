@@ -26,6 +26,9 @@ class ResolutionFuzzTest {
     private static final InputLimits LIMITS = new InputLimits(Duration.ofSeconds(5), 512 << 20);
     private static final InMemoryWorld WORLD = new InMemoryWorld(new ResolutionLimits(100, Duration.ofMillis(100)));
 
+    /** Less than an edge allows, like the deadline above, so that the fuzzer tries more inputs. */
+    private static final long STEPS = 1_000_000;
+
     @BeforeAll
     static void fillWorld() throws Exception {
         WORLD.apply(ChangeSet.upsert(List.of(
@@ -62,7 +65,10 @@ class ResolutionFuzzTest {
                 Resolution resolution = WORLD.resolve(descriptor, UnknownReferences.REFUSE);
                 if (descriptor.movingStage().isPresent()) {
                     AreaCodec.read(AreaCodec.write(descriptor, resolution.movingReferences()))
-                            .isCrossedBy(new Location(0, 0), new Location(180, 2), WorkBudget.forOneLocation());
+                            .isCrossedBy(
+                                    new Location(0, 0),
+                                    new Location(180, 2),
+                                    WorkBudget.UNLIMITED.limitedTo(STEPS, "too costly"));
                 }
             } catch (InvalidDescriptorException | UnresolvableException | TooComplexException expected) {
                 // a refusal is a valid outcome

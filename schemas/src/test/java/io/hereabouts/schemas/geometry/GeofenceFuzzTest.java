@@ -76,7 +76,7 @@ class GeofenceFuzzTest {
                     area.isCrossedBy(TRACK.get(i - 1), TRACK.get(i), budget);
                 }
             } catch (TooComplexException expected) {
-                // an edge counts the fix as too costly
+                // an edge ends the subscriber's session
             }
         }
     }

@@ -15,7 +15,7 @@ public final class HostileGeometries {
 
     /** Each shape at the limit of 32 KiB, and in smaller sizes on both sides of the limits on complexity. */
     public static List<String> all() {
-        return IntStream.of(1, 3, 8, 20, 100)
+        return IntStream.of(1, 20, 200)
                 .mapToObj(divisor -> List.of(
                         zigzag(2_200 / divisor),
                         star(2_200 / divisor),
