@@ -66,8 +66,7 @@ final class Retained {
         String user = header == null || header.value() == null
                 ? null
                 : new String(header.value(), StandardCharsets.UTF_8).intern();
-        return new Retained(
-                key, position, record.value(), RecordRef.of(log, record, publication), message, user);
+        return new Retained(key, position, record.value(), RecordRef.of(log, record, publication), message, user);
     }
 
     /** The user who published it; null if it was written without a security file, or not by an edge. */

@@ -57,7 +57,7 @@ class ResolutionFuzzTest {
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "10m")
-    @Timeout(120)
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldBoundTheCost(byte[] input) {
         LIMITS.check(() -> {
             try {

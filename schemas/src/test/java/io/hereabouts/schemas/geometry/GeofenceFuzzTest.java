@@ -49,7 +49,7 @@ class GeofenceFuzzTest {
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "10m")
-    @Timeout(120)
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldBoundTheCost(byte[] input) {
         String text = new String(input, UTF_8);
         LIMITS.check(() -> {
