@@ -7,6 +7,7 @@ import static io.hereabouts.cli.ConnectStack.bytes;
 import static io.hereabouts.cli.ConnectStack.header;
 import static io.hereabouts.cli.ConnectStack.http;
 import static io.hereabouts.cli.ConnectStack.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -180,6 +181,23 @@ class ConnectIT {
                 .hasSizeGreaterThan(3_000));
         assertThat(http(sink).status("/health/ready")).isEqualTo(200);
         assertThat(http(source).status("/health/ready")).isEqualTo(200);
+    }
+
+    @Test
+    void shouldEndCyclesButLetNoHeaderHideARecordFromASink() throws Exception {
+        stack.create("audit.in", 1, Map.of());
+        stack.create("audit.out", 1, Map.of());
+        sink("audit", "--to", "audit.out");
+        ChildProcess source = source("audit", "--from", "audit.in");
+        var returned = record("audit.in", null, "d1", "{\"n\": 1}");
+        returned.headers().add("kafka-topic", "audit.in".getBytes(UTF_8));
+        var forged = record("audit.in", null, "d1", "{\"n\": 2}");
+        forged.headers().add("kafka-topic", "audit.out".getBytes(UTF_8));
+
+        stack.produce(List.of(returned, forged));
+
+        assertThat(values("audit.out", 1)).containsExactly("{\"n\": 2}");
+        awaitMetric(source, "hereabouts_source_dead_letters_total{reason=\"loop\"}", 1);
     }
 
     @Test

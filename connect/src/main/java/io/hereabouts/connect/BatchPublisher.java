@@ -40,8 +40,9 @@ import org.jspecify.annotations.Nullable;
 final class BatchPublisher implements AutoCloseable {
 
     private static final String UNDECODABLE = "undecodable";
+    private static final String LOOP = "loop";
     private static final List<String> REASONS = Stream.concat(
-                    Stream.of(UNDECODABLE), BadLineException.reasons().stream())
+                    Stream.of(UNDECODABLE, LOOP), BadLineException.reasons().stream())
             .toList();
 
     /** Bounds what a record's headers add to a publication. */
@@ -106,8 +107,18 @@ final class BatchPublisher implements AutoCloseable {
             tombstones.increment();
             return;
         }
+        List<UserProperty> origins = earlierOrigins(record);
+        UserProperty own = new UserProperty(originName, record.topic());
+        if (origins.contains(own) || origins.size() == MAX_ORIGINS) {
+            bad.add(new Bad(
+                    record,
+                    LOOP,
+                    "its headers '" + originName + "' name this Kafka topic, or " + MAX_ORIGINS + " others"));
+            return;
+        }
+        origins.add(own);
         try {
-            good.add(mapper.map(record, decoder.json(record.value()), origins(record)));
+            good.add(mapper.map(record, decoder.json(record.value()), origins));
         } catch (UndecodableException e) {
             bad.add(new Bad(record, UNDECODABLE, e.getMessage()));
         } catch (BadLineException e) {
@@ -118,8 +129,8 @@ final class BatchPublisher implements AutoCloseable {
         }
     }
 
-    /** The Kafka topics that it has passed, by which a sink finds a loop. A sink writes them as headers. */
-    private List<UserProperty> origins(ConsumerRecord<byte[], byte[]> record) {
+    /** The Kafka topics from which sources have read the message before. A sink writes them as headers. */
+    private List<UserProperty> earlierOrigins(ConsumerRecord<byte[], byte[]> record) {
         List<UserProperty> origins = new ArrayList<>(1);
         for (Header header : record.headers().headers(originName)) {
             String topic = header.value() == null ? "" : new String(header.value(), StandardCharsets.UTF_8);
@@ -127,7 +138,6 @@ final class BatchPublisher implements AutoCloseable {
                 origins.add(new UserProperty(originName, topic));
             }
         }
-        origins.add(new UserProperty(originName, record.topic()));
         return origins;
     }
 

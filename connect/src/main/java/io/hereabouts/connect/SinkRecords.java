@@ -49,14 +49,13 @@ record SinkRecords(TargetTopic target, SinkConfig.Format format, int schemaId, U
                 target.name(), null, target.timestamp(eventTime, now), key, value(publish, envelope), headers);
     }
 
-    /** Whether a source has read the message from the Kafka topic that it is to be written to. */
+    /**
+     * Whether a source has read the message from the Kafka topic that it is to be written to. Only the last
+     * {@code kafka-topic} counts: the source has set that one itself, and any producer could have forged the others.
+     */
     boolean isLoop(ProducerRecord<byte[], byte[]> record) {
-        for (Header origin : record.headers().headers(names.kafkaTopic())) {
-            if (new String(origin.value(), StandardCharsets.UTF_8).equals(record.topic())) {
-                return true;
-            }
-        }
-        return false;
+        Header origin = record.headers().lastHeader(names.kafkaTopic());
+        return origin != null && new String(origin.value(), StandardCharsets.UTF_8).equals(record.topic());
     }
 
     private byte[] value(Mqtt5Publish publish, Envelope envelope) {
