@@ -1,5 +1,6 @@
 package io.hereabouts.overlay.mft;
 
+import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.overlay.Entry;
 import io.hereabouts.overlay.Filter;
 import io.hereabouts.overlay.Message;
@@ -7,6 +8,7 @@ import io.hereabouts.overlay.Message.Stamp;
 import io.hereabouts.overlay.Protocol;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -103,7 +105,7 @@ public final class Mft implements Protocol {
                 filters.stream().filter(each -> !route.filters.contains(each)).toList();
         List<Filter> removed =
                 route.filters.stream().filter(each -> !filters.contains(each)).toList();
-        route.filters.removeAll(Set.copyOf(removed));
+        removed.forEach(route.filters::remove);
         route.filters.addAll(added);
         route.stamp = Stamp.of(route.stamp.t() + 1);
         route.next = subscriber;
@@ -159,10 +161,21 @@ public final class Mft implements Protocol {
             }
         } else if (message instanceof Message.BMig migration) {
             migrated(peer, migration);
-        } else if (message instanceof Message.Pub pub) {
+        } else if (message instanceof Message.Pub pub && checkTopicName(pub.publication())) {
             forward(pub.publication(), peer);
-        } else if (message instanceof Message.Rep rep) {
+        } else if (message instanceof Message.Rep rep && checkTopicName(rep.publication())) {
             replay(route(rep.subscriber()), rep.publication(), peer, rep.hops());
+        }
+    }
+
+    /** Whether a peer's publication has a valid topic name. If not, the publication is counted as lost. */
+    private boolean checkTopicName(Entry publication) {
+        try {
+            TopicName.parse(publication.name());
+            return true;
+        } catch (IllegalArgumentException e) {
+            host.lost(1);
+            return false;
         }
     }
 
@@ -172,7 +185,7 @@ public final class Mft implements Protocol {
         if (!stamp.supersedes(route.stamp)) {
             return;
         }
-        Set<Filter> before = Set.copyOf(route.filters);
+        Set<Filter> before = new HashSet<>(route.filters);
         boolean wasHere = route.attachment == Route.Attachment.HOST;
         route.stamp = stamp;
         route.leadTo(from);
