@@ -6,11 +6,15 @@ import io.hereabouts.schemas.kafka.SessionRegistry;
 import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 final class Uploads {
     private static final Duration IN_MEMORY = Duration.ofHours(1);
     private static final Duration IN_KAFKA = Duration.ofDays(30);
+
+    // A relay chooses its epochs, so their number needs limits. Forgetting an epoch can only cause duplicates.
+    private static final int MAX_WATERMARKS_PER_USER = 100_000;
+    private static final int MAX_CHAINS_PER_USER = 10_000;
+    private static final int CHAINS_PER_CLEANUP = 1_024;
 
     /** The writes of one epoch, up to the first that fails. */
     static final class Chain {
@@ -70,6 +79,9 @@ final class Uploads {
         if (before != null && before.failed) {
             return before.last;
         }
+        if (before == null && ofConnection.size() % CHAINS_PER_CLEANUP == 0) {
+            ofConnection.values().removeIf(each -> each.last.isDone() && !each.failed);
+        }
         Chain chain = chains.computeIfAbsent(epoch, none -> new Chain(0, new HashMap<>()));
         ofConnection.put(epoch, chain);
         chain.usedAt = clock.millis();
@@ -105,7 +117,30 @@ final class Uploads {
                 store.accept(epoch, Framing.encode(new UploadWatermark(chain.written)));
             }
         });
-        chains.values().removeIf(chain -> chain.last.isDone() && now - chain.usedAt > IN_MEMORY.toMillis());
-        registry.uploadsBefore(now - IN_KAFKA.toMillis()).forEach(epoch -> store.accept(epoch, null));
+        Stream<Map.Entry<SessionKey, Long>> idle = chains.entrySet().stream()
+                .filter(each -> each.getValue().last.isDone())
+                .map(each -> Map.entry(each.getKey(), each.getValue().usedAt));
+        expired(idle, now - IN_MEMORY.toMillis(), MAX_CHAINS_PER_USER).forEach(chains::remove);
+        expired(registry.uploadTimes(), now - IN_KAFKA.toMillis(), MAX_WATERMARKS_PER_USER)
+                .forEach(epoch -> store.accept(epoch, null));
+    }
+
+    /** The epochs that were last used before a time, and the oldest epochs of each user who has too many. */
+    private static List<SessionKey> expired(Stream<Map.Entry<SessionKey, Long>> lastUses, long before, int perUser) {
+        List<SessionKey> expired = new ArrayList<>();
+        for (var ofUser : lastUses.collect(
+                        Collectors.groupingBy(each -> each.getKey().part()))
+                .values()) {
+            int excess = ofUser.size() - perUser;
+            if (excess > 0) {
+                ofUser.sort(Map.Entry.comparingByValue());
+            }
+            for (int i = 0; i < ofUser.size(); i++) {
+                if (i < excess || ofUser.get(i).getValue() < before) {
+                    expired.add(ofUser.get(i).getKey());
+                }
+            }
+        }
+        return expired;
     }
 }

@@ -75,4 +75,21 @@ class UploadsTest {
         other.store((key, value) -> registry.apply(new ConsumerRecord<>("sessions", 0, 0, key.bytes(), value)));
         assertThat(registry.uploaded(EPOCH)).as("after 30 days").isZero();
     }
+
+    @Test
+    void shouldBoundTheWatermarksOfAUserWhoInventsEpochs() {
+        Map<SessionKey, Uploads.Chain> connection = new HashMap<>();
+        List<SessionKey> invented = LongStream.range(0, 100_050)
+                .mapToObj(epoch -> SessionKey.upload("intruder", epoch))
+                .toList();
+        var unused = uploads.write(new HashMap<>(), EPOCH, 5, () -> CompletableFuture.completedFuture(null));
+        invented.forEach(epoch -> uploads.write(connection, epoch, 1, () -> CompletableFuture.completedFuture(null))
+                .join());
+
+        uploads.store((key, value) -> registry.apply(new ConsumerRecord<>("sessions", 0, 0, key.bytes(), value)));
+
+        assertThat(invented.stream().mapToLong(registry::uploaded).sum()).isEqualTo(100_000);
+        assertThat(connection.size()).isLessThan(2_000);
+        assertThat(registry.uploaded(EPOCH)).isEqualTo(5);
+    }
 }

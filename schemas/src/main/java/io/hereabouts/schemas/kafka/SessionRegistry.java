@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -109,12 +110,9 @@ public final class SessionRegistry {
         return upload == null ? 0 : upload.sequence;
     }
 
-    /** The keys of the watermarks that were last written before a time, milliseconds since 1970. For any thread. */
-    public List<SessionKey> uploadsBefore(long time) {
-        return uploads.entrySet().stream()
-                .filter(each -> each.getValue().appendedAt < time)
-                .map(Map.Entry::getKey)
-                .toList();
+    /** When each watermark was last written, in milliseconds since 1970. For any thread. */
+    public Stream<Map.Entry<SessionKey, Long>> uploadTimes() {
+        return uploads.entrySet().stream().map(each -> Map.entry(each.getKey(), each.getValue().appendedAt));
     }
 
     /** The client ids that have records; a view. */
