@@ -10,6 +10,7 @@ import io.hereabouts.overlay.replicate.Journal;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -122,13 +123,9 @@ final class FieldJournal implements Journal {
                 false,
                 "",
                 ByteBuffer.wrap(Framing.encode(publication)));
-        return (publication.getQos() == 2
-                        && store.offsetOf(publication.getPublicationId()).isPresent())
-                || store(
-                        own(run, publication.getTopic(), 0, Framing.encode(relayed)),
-                        relayed,
-                        publication,
-                        publication.getPublicationId());
+        String id = UplinkProtocol.publicationId(relayed, publication);
+        return (publication.getQos() == 2 && store.offsetOf(id).isPresent())
+                || store(own(run, publication.getTopic(), 0, Framing.encode(relayed)), relayed, publication, id);
     }
 
     /** Appends a publication that need not be uploaded, unless it is a duplicate; false if that fails. */
@@ -144,7 +141,7 @@ final class FieldJournal implements Journal {
 
     /** Empty for a duplicate. A retained publication that was {@linkplain #forgetRetained forgotten} is taken again. */
     private String idOf(RelayedPublication relayed, Publication publication) {
-        String id = publication.getPublicationId() + relayed.getRecipient();
+        String id = UplinkProtocol.publicationId(relayed, publication) + relayed.getRecipient();
         if (store.offsetOf(id).isEmpty()) {
             return id;
         }
@@ -166,18 +163,20 @@ final class FieldJournal implements Journal {
         for (JournalStore.Row row : rows) {
             try {
                 RelayedPublication relayed = Framing.decode(row.entry().body(), RelayedPublication.class);
-                Publication clear = Publication.newBuilder(check(relayed))
+                Publication clear = Publication.newBuilder(Framing.decode(relayed.getPublication(), Publication.class))
+                        .setGeofence(null)
                         .setPublicationId(UUID.randomUUID().toString())
                         .setPayload(ByteBuffer.allocate(0))
                         .build();
-                if (relayed.getEpoch() == 0) {
+                if (UplinkProtocol.isFromUplink(relayed)) {
                     receive(RelayedPublication.newBuilder(relayed)
                             .setRetained(true)
                             .setPublication(ByteBuffer.wrap(Framing.encode(clear)))
                             .build());
                 }
             } catch (UndecodableException e) {
-                throw new IllegalStateException("could be decoded before", e);
+                // An earlier version has stored it under wider limits, and this version does not deliver it.
+                runtime.metrics().ignored("undecodable");
             }
         }
     }

@@ -158,8 +158,8 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
         try {
             RelayedPublication relayed = Framing.decode(publication.body(), RelayedPublication.class);
             OptionalLong known = edge.store()
-                    .offsetOf(Framing.decode(relayed.getPublication(), Publication.class)
-                            .getPublicationId());
+                    .offsetOf(UplinkProtocol.publicationId(
+                            relayed, Framing.decode(relayed.getPublication(), Publication.class)));
             boolean isMissed =
                     replayed && known.isPresent() && known.getAsLong() < arrivals.getOrDefault(subscriber, 0L);
             if ((known.isEmpty() || isMissed)

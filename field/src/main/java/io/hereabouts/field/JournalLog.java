@@ -26,6 +26,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The journal as the log that sessions are served from. A publication is routed whenever it is read, by the interests
@@ -37,10 +39,15 @@ final class JournalLog implements DeliveryLog {
     static final int GENERATION = 1;
 
     static final TopicPartition NAME = new TopicPartition("journal", 0);
+    private static final Logger LOG = LoggerFactory.getLogger(JournalLog.class);
     private static final long BATCH_BYTES = 256L << 10;
 
     /** A row that is to be delivered. */
-    record Parsed(JournalStore.Row row, RelayedPublication relayed, Publication publication) {}
+    record Parsed(JournalStore.Row row, RelayedPublication relayed, Message message) {
+        Publication publication() {
+            return message.publication();
+        }
+    }
 
     /** @param next the offset after them */
     private record Rows(List<Parsed> parsed, long next) {}
@@ -77,16 +84,18 @@ final class JournalLog implements DeliveryLog {
                 Optional.empty());
     }
 
-    /** Empty for state and for duplicates. Thread-safe. */
+    /** Empty for state, for duplicates, and for what an earlier version has stored under wider limits. Thread-safe. */
     static Optional<Parsed> parse(JournalStore.Row row, UserPropertyNames names) {
         try {
             if (row.id().isEmpty()) {
                 return Optional.empty();
             }
             RelayedPublication relayed = Framing.decode(row.entry().body(), RelayedPublication.class);
-            return Optional.of(new Parsed(row, relayed, UplinkProtocol.unwrap(relayed, row.receivedAt(), names)));
+            Publication publication = UplinkProtocol.unwrap(relayed, row.receivedAt(), names);
+            return Optional.of(new Parsed(row, relayed, Message.of(relayed.getKey(), publication, 0)));
         } catch (UndecodableException e) {
-            throw new IllegalStateException("could be decoded before", e);
+            LOG.warn("Not delivering the journal entry at offset {}: {}", row.offset(), e.getMessage());
+            return Optional.empty();
         }
     }
 
@@ -140,20 +149,11 @@ final class JournalLog implements DeliveryLog {
     /** Thread-safe. */
     static Routed routed(Parsed parsed, List<Long> handles) {
         Delivery delivery = delivery(parsed, handles);
-        try {
-            return new Routed(
-                    delivery,
-                    RecordRef.of(NAME, record(parsed, delivery), parsed.publication),
-                    Message.of(parsed.relayed.getKey(), parsed.publication, 0));
-        } catch (UndecodableException e) {
-            throw new IllegalStateException("could be decoded before", e);
-        }
+        return new Routed(delivery, RecordRef.of(NAME, record(parsed, delivery), parsed.publication()), parsed.message);
     }
 
     private static Delivery delivery(Parsed parsed, List<Long> handles) {
-        ByteBuffer publication = parsed.relayed.getExpiresIn() == null
-                ? parsed.relayed.getPublication()
-                : ByteBuffer.wrap(Framing.encode(parsed.publication));
+        ByteBuffer publication = ByteBuffer.wrap(Framing.encode(parsed.publication()));
         return new Delivery(
                 GENERATION, parsed.row.entry().run(), 0L, parsed.row.entry().counter(), handles, publication);
     }

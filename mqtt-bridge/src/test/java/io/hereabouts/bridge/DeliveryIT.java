@@ -421,7 +421,20 @@ class DeliveryIT {
         MqttTestClient client = stack.client(stack.edge("e"), "c");
         client.subscribe("t", QOS_1);
         await().until(() -> pipeline.interests().size() == 1);
-        String[] forged = {"k", "1", "neighborhood-id", "forged", "publication-id", "forged", "k", "2", "k", "1"};
+        String[] forged = {
+            "k",
+            "1",
+            "neighborhood-id",
+            "forged",
+            "publication-id",
+            "forged",
+            "k",
+            "2",
+            "kafka-topic",
+            "audit",
+            "k",
+            "1"
+        };
         client.publish("t", QOS_1, "plain", forged);
         List<String> spatial = new ArrayList<>(List.of(forged));
         spatial.addAll(List.of("entity", "x"));
@@ -431,8 +444,9 @@ class DeliveryIT {
             assertThat(propertyValues(publish, "k")).containsExactly("1", "2", "1");
             assertThat(propertyValues(publish, "neighborhood-id")).isEmpty();
             assertThat(propertyValues(publish, "publication-id")).doesNotContain("forged");
+            assertThat(propertyValues(publish, "kafka-topic")).isEmpty();
         }
-        assertThat(stack.count("hereabouts.edge.stripped")).isEqualTo(4);
+        assertThat(stack.count("hereabouts.edge.stripped")).isEqualTo(6);
     }
 
     @Test

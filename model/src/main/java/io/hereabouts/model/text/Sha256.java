@@ -23,4 +23,9 @@ public final class Sha256 {
     public static String hex(String text) {
         return HexFormat.of().formatHex(newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
+
+    /** The first 128 bits of the hash of the text in UTF-8, as 32 lower-case hex digits. */
+    public static String shortHex(String text) {
+        return HexFormat.of().formatHex(newDigest().digest(text.getBytes(StandardCharsets.UTF_8)), 0, 16);
+    }
 }

@@ -38,8 +38,8 @@ final class InboundPublishes implements PublishIntake {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     // The allowance for parsing a geofence. An ordinary polygon takes a small part of it.
-    private static final long NANOS_PER_GEOFENCE = 200_000;
-    private static final long NANOS_PER_CHARACTER = 1_000;
+    static final long NANOS_PER_GEOFENCE = 200_000;
+    static final long NANOS_PER_CHARACTER = 1_000;
 
     private final EdgeRuntime runtime;
     private final Security security;

@@ -10,16 +10,16 @@ import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -32,24 +32,19 @@ final class PublicationRecords {
     /** What a user property takes beyond name and value, at most: two lengths and a byte. */
     private static final int PROPERTY_BYTES = 7;
 
-    private static final long RUN = new SecureRandom().nextLong();
+    private static final String ID_SECRET = UUID.randomUUID().toString();
     private static final AtomicLong LAST = new AtomicLong();
 
     private final EdgeRuntime runtime;
     private final UserPropertyNames names;
 
-    /** See {@link #reserved}. */
+    /** See {@link UserPropertyNames#reserved}. */
     final List<String> reserved;
 
     PublicationRecords(EdgeRuntime runtime) {
         this.runtime = runtime;
         this.names = runtime.config().names();
-        this.reserved = reserved(names);
-    }
-
-    /** The user properties that only the edge may set. */
-    static List<String> reserved(UserPropertyNames names) {
-        return List.of(names.neighborhoodId(), names.geofenceId(), names.publicationId(), names.detect());
+        this.reserved = names.reserved();
     }
 
     /** What the rules need to know of a PUBLISH or a will. */
@@ -134,9 +129,9 @@ final class PublicationRecords {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    /** A publication-id that no other publication has. */
+    /** A publication-id that no other publication has, and that nobody can predict from earlier ids. */
     private static String newId() {
-        return HexFormat.of().toHexDigits(RUN) + HexFormat.of().toHexDigits(LAST.incrementAndGet());
+        return Sha256.shortHex(ID_SECRET + LAST.incrementAndGet());
     }
 
     /** The record, without the user properties that only the edge may set. */

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.hivemq;
 
+import io.hereabouts.bridge.delivery.MessageFences;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outbound;
@@ -8,6 +9,8 @@ import io.hereabouts.bridge.hivemq.internal.ClientPipeline;
 import io.hereabouts.bridge.hivemq.internal.PublishIntake;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.relay.FieldEdges;
+import io.hereabouts.bridge.relay.UploadSummary;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.subscription.Constraint;
@@ -18,7 +21,6 @@ import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.avro.RetainFlag;
-import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
@@ -52,6 +54,7 @@ final class UplinkIntake implements PublishIntake {
     private final PublishIntake others;
     private final FieldEdges.Upload upload;
     private final AtomicLong unwrittenBytes = new AtomicLong();
+    private final CpuQuotas.Quota quota;
 
     /** @param others takes all other topic names */
     UplinkIntake(
@@ -65,6 +68,7 @@ final class UplinkIntake implements PublishIntake {
         this.connection = connection;
         this.pipeline = pipeline;
         this.others = others;
+        this.quota = connection.openQuota();
         this.upload =
                 fieldEdges.open(connection.admission().flatMap(Admission::user).orElse(""));
     }
@@ -153,14 +157,20 @@ final class UplinkIntake implements PublishIntake {
     }
 
     private Outcome upload(RelayedPublication relayed) throws UndecodableException {
-        Publication publication = stripped(UplinkProtocol.unwrap(
-                relayed, edge.runtime().now(), edge.runtime().config().names()));
-        Message message = Message.of(relayed.getKey(), publication, 0);
-        Optional<PublishRules.Refuse> refusal =
-                check(message, relayed.getPublication().remaining());
+        UploadSummary summary = UploadSummary.of(relayed);
+        Optional<PublishRules.Refuse> refusal = check(summary);
         if (refusal.isPresent()) {
             return refuse(refusal.get());
         }
+        if (summary.geofence() != null && !parseWithinQuota(summary.geofence())) {
+            // A refusal would be final. After a disconnect, the field edge sends the publication again.
+            edge.runtime().metrics().refused("publish", PublishRules.Reason.TOO_COSTLY.name());
+            return new Taken(
+                    CompletableFuture.failedFuture(new TimeoutException("The geofences take too long to read")));
+        }
+        Publication publication = UplinkProtocol.unwrap(
+                relayed, edge.runtime().now(), edge.runtime().config().names());
+        Message message = Message.of(relayed.getKey(), publication, 0);
         String ofTopic = Keys.withoutEntity(publication.getTopic());
         String key = message.hasEntity()
                 ? message.key()
@@ -174,36 +184,35 @@ final class UplinkIntake implements PublishIntake {
                 .thenRun(() -> edge.publishing().count(publication.getQos(), true))));
     }
 
-    private Publication stripped(Publication publication) {
-        List<String> reserved =
-                PublicationRecords.reserved(edge.runtime().config().names());
-        List<UserProperty> others = publication.getUserProperties().stream()
-                .filter(each -> !reserved.contains(each.getName()))
-                .toList();
-        return others.size() == publication.getUserProperties().size()
-                ? publication
-                : Publication.newBuilder(publication).setUserProperties(others).build();
+    /** Parses a geofence into the cache of {@link MessageFences}; false if the relay has exceeded its CPU quota. */
+    private boolean parseWithinQuota(String geofence) throws UndecodableException {
+        quota.earn(InboundPublishes.NANOS_PER_GEOFENCE + InboundPublishes.NANOS_PER_CHARACTER * geofence.length());
+        if (!quota.tryStart(0)) {
+            return false;
+        }
+        try {
+            MessageFences.read(geofence);
+            return true;
+        } catch (IllegalArgumentException e) {
+            throw new UndecodableException("geofence: " + e.getMessage());
+        } finally {
+            quota.stop();
+        }
     }
 
-    private Optional<PublishRules.Refuse> check(Message message, int bytes) {
-        Publication publication = message.publication();
-        String topic = publication.getTopic();
-        int payloadBytes = publication.getPayload().remaining();
-        var facts = new PublishRules.Facts(
-                topic,
-                publication.getQos(),
-                payloadBytes,
-                (long) bytes - payloadBytes,
-                message.hasEntity() ? List.of(message.key()) : List.of());
+    private Optional<PublishRules.Refuse> check(UploadSummary summary) {
+        PublishRules.Facts facts = summary.facts();
+        String topic = facts.topic();
         Predicate<Optional<EntityId>> permitted = entity -> !topic.startsWith("$")
-                && connection.mayPublish(topic, publication.getQos(), publication.getRetain())
+                && !topic.equals(ConnectionLocation.TOPIC)
+                && connection.mayPublish(topic, facts.qos(), summary.retain())
                 && edge.security().mayPublish(connection.acl(), topic, entity);
-        if (message.location() != null && connection.acl().flatMap(Acl::pinned).isPresent()) {
+        if (summary.hasLocation() && connection.acl().flatMap(Acl::pinned).isPresent()) {
             return Optional.of(RefusedException.pinned().refusal);
         }
         // as for a will, Kafka's present state does not matter
         PublishRules rules = edge.publishing().rules();
-        if (message.hasEntity()) {
+        if (!facts.entities().isEmpty()) {
             return rules.decideWill(facts, entity -> permitted.test(Optional.of(entity)))
                             instanceof PublishRules.Refuse refusal
                     ? Optional.of(refusal)

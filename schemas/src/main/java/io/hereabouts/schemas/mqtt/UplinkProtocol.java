@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.mqtt;
 
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.record.Framing;
@@ -26,24 +27,42 @@ public final class UplinkProtocol {
         return isFieldEdge(client) && client.substring(CLIENT_PREFIX.length()).equals(publication.getEdge());
     }
 
+    /** Whether an uplink has sent the record. Otherwise a client of a field edge has published it. */
+    public static boolean isFromUplink(RelayedPublication relayed) {
+        return relayed.getEpoch() == 0;
+    }
+
     /**
-     * The publication, with the Message Expiry Interval that makes it expire in time by this process' clock. That
-     * interval counts from the event time, so it is negative if the clock of the origin is far ahead. One that is
-     * late gets the {@link EventTimeProperty}.
+     * The {@code publication-id} that subscribers see, and by which field edges deduplicate. The id that a field edge
+     * writes into its record is a secret, and the public id is the hash of that secret. So a relay cannot give an
+     * upload the id of somebody else's publication, even if it knows that id.
+     *
+     * @param publication decoded from the record
+     */
+    public static String publicationId(RelayedPublication relayed, Publication publication) {
+        String id = publication.getPublicationId();
+        return isFromUplink(relayed) ? id : Sha256.shortHex("relayed:" + id);
+    }
+
+    /**
+     * Decodes a relayed publication as it is to be delivered: with its {@linkplain #publicationId public id}, without
+     * forged user properties, and with the {@link EventTimeProperty} if it is late. Its Message Expiry Interval makes
+     * it expire in time by the clock of this process. That interval counts from the event time, so it is negative if
+     * the clock of the origin is far ahead.
      *
      * @param receivedAt when {@code expiresIn} was right, milliseconds since 1970; a log must have it at that time
+     * @throws UndecodableException if the record holds no publication
      */
     public static Publication unwrap(RelayedPublication relayed, long receivedAt, UserPropertyNames names)
             throws UndecodableException {
-        Publication publication = EventTimeProperty.ifLate(
-                Framing.decode(relayed.getPublication(), Publication.class), receivedAt, names);
+        Publication publication = Framing.decode(relayed.getPublication(), Publication.class);
         Long remaining = relayed.getExpiresIn();
-        if (remaining == null && publication.getMessageExpiryInterval() == null) {
-            return publication;
-        }
         long age = publication.getEdge().isEmpty() ? 0 : receivedAt - publication.getEventTime();
-        return Publication.newBuilder(publication)
-                .setMessageExpiryInterval(remaining == null ? null : Math.floorDiv(age + remaining + 999, 1_000L))
-                .build();
+        // Avro's builder would copy the payload.
+        publication.put("publicationId", publicationId(relayed, publication));
+        publication.put("userProperties", RelayedProperties.withoutForged(publication, isFromUplink(relayed), names));
+        publication.put(
+                "messageExpiryInterval", remaining == null ? null : Math.floorDiv(age + remaining + 999, 1_000L));
+        return EventTimeProperty.ifLate(publication, receivedAt, names);
     }
 }

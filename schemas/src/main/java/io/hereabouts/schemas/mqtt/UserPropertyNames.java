@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.mqtt;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public final class UserPropertyNames {
     private final String geofenceId;
     private final String publicationId;
     private final String detect;
+    private final List<String> reserved;
 
     /**
      * @param prefix of all names, {@code mqtt.property-prefix}; may be empty
@@ -41,6 +43,7 @@ public final class UserPropertyNames {
         this.geofenceId = prefix + "geofence-id";
         this.publicationId = prefix + "publication-id";
         this.detect = prefix + "detect";
+        this.reserved = List.of(neighborhoodId, geofenceId, publicationId, detect, kafkaTopic());
     }
 
     public String prefix() {
@@ -110,6 +113,11 @@ public final class UserPropertyNames {
     /** PUBLISH to the client: a Kafka topic from which a source has read it; one for each source that it has passed. */
     public String kafkaTopic() {
         return prefix + "kafka-topic";
+    }
+
+    /** The names that no publisher may send, because subscribers and sinks rely on the system to set them. */
+    public List<String> reserved() {
+        return reserved;
     }
 
     /** SUBACK: how many entities the neighborhood has. Clients may use the name in other packets. */

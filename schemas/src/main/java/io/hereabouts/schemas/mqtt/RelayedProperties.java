@@ -1,0 +1,59 @@
+package io.hereabouts.schemas.mqtt;
+
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes the user properties that a relayed publication could not have got from a PUBLISH. ACLs and routers read the
+ * key and the fields of a record, but subscribers read its user properties, so the two must agree. Stateless.
+ */
+final class RelayedProperties {
+
+    private RelayedProperties() {}
+
+    /** @param fromUplink whether the publication comes from Kafka, where a source may have set {@code kafka-topic} */
+    static List<UserProperty> withoutForged(Publication publication, boolean fromUplink, UserPropertyNames names) {
+        List<UserProperty> kept = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
+        for (UserProperty property : publication.getUserProperties()) {
+            String name = property.getName();
+            String value = property.getValue();
+            boolean isGenuine;
+            if (name.equals(names.location())) {
+                isGenuine = seen.add(name) && isSentLocation(value, publication.getLocation());
+            } else if (name.equals(names.geofence())) {
+                isGenuine = seen.add(name) && value.equals(publication.getGeofence());
+            } else if (name.equals(names.eventTime())) {
+                isGenuine = seen.add(name) && Timestamps.parse(value).isPresent();
+            } else if (names.reserved().contains(name)) {
+                isGenuine = fromUplink && name.equals(names.kafkaTopic());
+            } else {
+                isGenuine = !name.equals(names.entity());
+            }
+            if (isGenuine) {
+                kept.add(property);
+            }
+        }
+        return kept;
+    }
+
+    /** For a location that is marked as shown, the edge adds the user property itself. */
+    private static boolean isSentLocation(String text, @Nullable LonLat routedAt) {
+        try {
+            return routedAt != null
+                    && !routedAt.getShown()
+                    && GeofenceCodec.readLocation(text).equals(new Location(routedAt.getLon(), routedAt.getLat()));
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+}
