@@ -7,6 +7,7 @@ import io.hereabouts.launcher.Component;
 import io.hereabouts.schemas.settings.Settings;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Ports;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,14 @@ class FieldCommandsIT {
             assertThat(doctor.code()).isZero();
             assertThat(doctor.out())
                     .contains("bus-7", "WARNING  uplink", "last contact never", "1 publication waits", "hears none");
+        }
+        Files.writeString(directory.resolve("field/journal/CURRENT"), "damaged");
+        try (Component edge =
+                Component.start(Component.Kind.EDGE, Settings.load(Optional.empty(), settings, Map.of()), line -> {})) {
+            CommandResult doctor = CommandResult.of(new String[] {"doctor", "--set", "http.port=" + edge.httpPort()});
+
+            assertThat(doctor.code()).isEqualTo(1);
+            assertThat(doctor.out()).contains("recovered 1 of", "journal.damaged-1", "1 publication waits");
         }
         assertThat(CommandResult.of(new String[] {"doctor", "--set", "edge.mode=field", "--set", "http.port=1"})
                         .code())

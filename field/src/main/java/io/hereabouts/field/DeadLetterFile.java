@@ -6,9 +6,11 @@ import io.hereabouts.overlay.Entry;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -37,13 +39,24 @@ final class DeadLetterFile {
         try {
             Files.writeString(
                     file,
-                    line(entry, reason) + "\n",
+                    (endsInTornLine() ? "\n" : "") + line(entry, reason) + "\n",
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND,
                     StandardOpenOption.DSYNC);
             return true;
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /** A power loss or a full disk can leave half a line, which must not make the next line unreadable. */
+    private boolean endsInTornLine() throws IOException {
+        if (file.toFile().length() == 0) {
+            return false;
+        }
+        try (RandomAccessFile lines = new RandomAccessFile(file.toFile(), "r")) {
+            lines.seek(lines.length() - 1);
+            return lines.read() != '\n';
         }
     }
 
@@ -57,7 +70,7 @@ final class DeadLetterFile {
             publication.getPayload().duplicate().get(payload);
             line.put("entity", !relayed.getKey().isEmpty() && Keys.isEntity(relayed.getKey()) ? relayed.getKey() : null)
                     .put("publisher", publication.getPublisher())
-                    .put("publicationId", publication.getPublicationId())
+                    .put("publicationId", UplinkProtocol.publicationId(relayed, publication))
                     .put(
                             "eventTime",
                             Instant.ofEpochMilli(publication.getEventTime()).toString())

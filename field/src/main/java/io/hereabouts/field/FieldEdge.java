@@ -217,7 +217,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                         store.bytes(),
                         config.journalBytes(),
                         space.full().orElse(""),
-                        Files.exists(deadLetters) ? deadLetters.toAbsolutePath().toString() : ""),
+                        Files.exists(deadLetters) ? deadLetters.toAbsolutePath().toString() : "",
+                        store.damage()),
                 new FieldStatus.MembersStatus(parts.members().size(), age(contact.any())),
                 new FieldStatus.OverlayStatus(
                         config.group()

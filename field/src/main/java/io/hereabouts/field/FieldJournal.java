@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FieldJournal implements Journal {
     private static final Logger LOG = LoggerFactory.getLogger(FieldJournal.class);
-    private static final String IDENTITY = "identity";
+    static final String IDENTITY = "identity";
     private static final String STATE = "s";
     private static final String RETAINED = "r";
 
@@ -402,7 +402,9 @@ final class FieldJournal implements Journal {
             return;
         }
         Entry present = state(key);
-        store(own(run + 1, key, present == null ? 1 : present.nextVersion(run + 1), body), "", STATE + key, true);
+        // After a recovery, peers may have a version of the key that this journal has lost.
+        long version = present == null ? 1 + store.recoveredBefore() : present.nextVersion(run + 1);
+        store(own(run + 1, key, version, body), "", STATE + key, true);
     }
 
     @Override

@@ -28,6 +28,9 @@ final class FieldMetrics {
         runtime.gauge(
                 "hereabouts.field.journal.bytes", () -> status.get().journal().bytes());
         runtime.gauge(
+                "hereabouts.field.journal.damaged",
+                () -> status.get().journal().damage().size());
+        runtime.gauge(
                 "hereabouts.field.uplink.connected", () -> status.get().uplink().connected() ? 1 : 0);
         runtime.gauge(
                 "hereabouts.field.uplink.refused.subscriptions",

@@ -1,6 +1,7 @@
 package io.hereabouts.field;
 
 import java.util.List;
+import java.util.Objects;
 
 /** What a field edge says of itself at {@link #PATH}, as JSON. An age is -1 if there never was a contact. Immutable. */
 public record FieldStatus(
@@ -27,9 +28,27 @@ public record FieldStatus(
      * @param backlog publications that Kafka does not have
      * @param full why publications are refused; empty if they are not
      * @param deadLetters the file with what the uplink has refused; empty if there is none
+     * @param damage the damaged journals that the edge has replaced, until the operator removes them
      */
     public record JournalStatus(
-            long backlog, long backlogBytes, long bytes, long maxBytes, String full, String deadLetters) {}
+            long backlog,
+            long backlogBytes,
+            long bytes,
+            long maxBytes,
+            String full,
+            String deadLetters,
+            List<JournalDamage> damage) {
+        public JournalStatus {
+            // The JSON of a field edge of version 1.0.0 has no such list.
+            damage = Objects.requireNonNullElse(damage, List.of());
+        }
+    }
+
+    /**
+     * @param copy the absolute path of the directory with the damaged files
+     * @param report what was damaged, and how much was recovered
+     */
+    public record JournalDamage(String copy, String report) {}
 
     /** @param ageSeconds since this edge or a gateway last heard from an uplink */
     public record MembersStatus(int neighborhoods, long ageSeconds) {}

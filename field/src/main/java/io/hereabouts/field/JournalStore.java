@@ -1,6 +1,14 @@
 package io.hereabouts.field;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.hereabouts.field.JournalKeys.BY_ID;
+import static io.hereabouts.field.JournalKeys.PINS;
+import static io.hereabouts.field.JournalKeys.RUNS;
+import static io.hereabouts.field.JournalKeys.VALUES;
+import static io.hereabouts.field.JournalKeys.countersKey;
+import static io.hereabouts.field.JournalKeys.key;
+import static io.hereabouts.field.JournalKeys.logKey;
+import static io.hereabouts.field.JournalKeys.longs;
+import static io.hereabouts.field.JournalKeys.runKey;
 
 import io.hereabouts.overlay.Codec;
 import io.hereabouts.overlay.Entry;
@@ -40,13 +48,8 @@ import org.rocksdb.WriteOptions;
  * the journal's thread.
  */
 final class JournalStore implements AutoCloseable {
-    private static final byte LOG = 'L';
-    private static final byte BY_RUN = 'R';
-    private static final byte BY_ID = 'I';
-    private static final byte PINS = 'P';
-    private static final byte RUNS = 'V';
-    private static final byte VALUES = 'K';
-    private static final byte[] TOTALS = {'T'};
+    /** The name of the value behind {@link #recoveredBefore}. */
+    static final String RECOVERED = "recovered";
 
     /** Small, so that a nearly full disk still has space to flush and to compact. */
     private static final long FILE_BYTES = 4L << 20;
@@ -66,11 +69,11 @@ final class JournalStore implements AutoCloseable {
     record Row(long offset, Entry entry, long receivedAt, String id, String pin) {}
 
     /** @param bytes of all entries of the run that there have been; the same for {@code uploadedBytes} */
-    private record Run(long highest, long bytes, long uploaded, long uploadedBytes, long deleted) {
+    record Run(long highest, long bytes, long uploaded, long uploadedBytes, long deleted) {
         static final Run NEW = new Run(0, 0, 0, 0, 0);
     }
 
-    private record Totals(long end, long bytes) {}
+    record Totals(long end, long bytes) {}
 
     private interface Change {
         void addTo(WriteBatch batch) throws RocksDBException;
@@ -79,15 +82,21 @@ final class JournalStore implements AutoCloseable {
     private final Options options;
     private final WriteOptions unsynced = new WriteOptions();
     private final RocksDB db;
+    private final SyncMark mark;
+    private final List<FieldStatus.JournalDamage> damage;
+    private final long recoveredBefore;
     private final Map<Integer, Run> runs = new TreeMap<>();
     private final VersionVector versions = new VersionVector();
     private Totals totals;
     private boolean dirty;
     private @Nullable RocksDBException failure;
 
-    /** @throws IllegalStateException if it cannot be opened, as when another process has it */
-    JournalStore(Path directory) {
-        this.options = new Options()
+    /** A successful write does not clear this failure, because only the recovery at the next start repairs a file. */
+    private @Nullable RocksDBException readFailure;
+
+    /** New options, for the caller to close. */
+    static Options options() {
+        return new Options()
                 .setCreateIfMissing(true)
                 .setWriteBufferSize(FILE_BYTES)
                 .setTargetFileSizeBase(FILE_BYTES)
@@ -97,16 +106,32 @@ final class JournalStore implements AutoCloseable {
                 .setMaxOpenFiles(256)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2);
+    }
+
+    /**
+     * Opens a journal, after {@link JournalRecovery} has checked it.
+     *
+     * @throws IllegalStateException if it cannot be opened, as when another process has it
+     */
+    JournalStore(Path directory) {
+        this.options = options();
+        SyncMark opened = null;
         try {
-            this.db = RocksDB.open(options, Files.createDirectories(directory).toString());
+            JournalRecovery.ensureIntact(directory);
+            this.damage = JournalRecovery.damagedCopies(directory);
+            opened = new SyncMark(directory);
+            this.mark = opened;
+            this.db = RocksDB.open(options, directory.toString());
         } catch (RocksDBException | IOException e) {
             options.close();
+            Optional.ofNullable(opened).ifPresent(SyncMark::close);
             throw new IllegalStateException(
                     "Cannot open the journal in " + directory + ": " + e.getMessage()
-                            + "; each edge needs a 'data' directory of its own",
+                            + "; each edge needs a 'data' directory of its own, with free disk space",
                     e);
         }
-        this.totals = Optional.ofNullable(get(TOTALS))
+        this.recoveredBefore = value(RECOVERED, Long.class).orElse(0L);
+        this.totals = Optional.ofNullable(get(JournalKeys.totals()))
                 .map(bytes -> Codec.decode(bytes, Totals.class))
                 .orElse(new Totals(0, 0));
         scan(new byte[] {RUNS}, 1, (key, value) -> {
@@ -122,6 +147,18 @@ final class JournalStore implements AutoCloseable {
     /** The offset of the next entry. */
     long end() {
         return totals.end;
+    }
+
+    /** The entries before this offset were recovered from a damaged journal; 0 if there never was any damage. */
+    long recoveredBefore() {
+        return recoveredBefore;
+    }
+
+    /** The damaged journals that were replaced at this or an earlier start, until the operator removes them. */
+    List<FieldStatus.JournalDamage> damage() {
+        return damage.stream()
+                .filter(each -> Files.exists(Path.of(each.copy())))
+                .toList();
     }
 
     /** The size of all entries. */
@@ -394,6 +431,7 @@ final class JournalStore implements AutoCloseable {
         try {
             if (dirty) {
                 db.syncWal();
+                mark.write(db.getLatestSequenceNumber());
                 dirty = false;
             }
             return true;
@@ -417,13 +455,8 @@ final class JournalStore implements AutoCloseable {
     private boolean write(int number, Run run, Totals after, Change change) {
         boolean written = write(batch -> {
             change.addTo(batch);
-            batch.put(
-                    ByteBuffer.allocate(1 + Integer.BYTES)
-                            .put(RUNS)
-                            .putInt(number)
-                            .array(),
-                    Codec.encode(run));
-            batch.put(TOTALS, Codec.encode(after));
+            batch.put(countersKey(number), Codec.encode(run));
+            batch.put(JournalKeys.totals(), Codec.encode(after));
         });
         if (written) {
             remember(number, run);
@@ -437,7 +470,7 @@ final class JournalStore implements AutoCloseable {
             change.addTo(batch);
             db.write(unsynced, batch);
             dirty = true;
-            failure = null;
+            failure = readFailure;
             return true;
         } catch (RocksDBException e) {
             failure = e;
@@ -478,6 +511,7 @@ final class JournalStore implements AutoCloseable {
     }
 
     private IllegalStateException unreadable(RocksDBException e) {
+        readFailure = e;
         failure = e;
         return new IllegalStateException("Cannot read the journal: " + e.getMessage(), e);
     }
@@ -486,30 +520,9 @@ final class JournalStore implements AutoCloseable {
         return key.length >= bytes && Arrays.equals(key, 0, bytes, of, 0, bytes);
     }
 
-    private static long size(byte[] row) {
+    /** What an encoded row counts towards {@link #bytes}. */
+    static long size(byte[] row) {
         return (long) row.length + INDEX_BYTES;
-    }
-
-    private static byte[] logKey(long offset) {
-        return ByteBuffer.allocate(1 + Long.BYTES).put(LOG).putLong(offset).array();
-    }
-
-    private static byte[] runKey(int run, long counter) {
-        return ByteBuffer.allocate(1 + Integer.BYTES + Long.BYTES)
-                .put(BY_RUN)
-                .putInt(run)
-                .putLong(counter)
-                .array();
-    }
-
-    private static byte[] key(byte kind, String name) {
-        return ((char) kind + name).getBytes(UTF_8);
-    }
-
-    private static byte[] longs(long... values) {
-        ByteBuffer bytes = ByteBuffer.allocate(values.length * Long.BYTES);
-        bytes.asLongBuffer().put(values);
-        return bytes.array();
     }
 
     @Override
@@ -517,6 +530,7 @@ final class JournalStore implements AutoCloseable {
         dirty = true;
         sync();
         db.close();
+        mark.close();
         unsynced.close();
         options.close();
     }

@@ -51,8 +51,9 @@ final class Uploader {
         sent.merge(store.uploaded());
         while (!stopped && inFlight < UplinkConnection.WINDOW / 2 && inFlightBytes < WINDOW_BYTES) {
             Optional<Entry> oldest = store.versions().runs().stream()
-                    .filter(run -> Entry.isUploaded(run) && gateways.uploads(run))
+                    .filter(Entry::isUploaded)
                     .flatMap(run -> Stream.ofNullable(store.next(run, sent.get(run))))
+                    .filter(this::isToBeUploadedHere)
                     .min(Comparator.comparingLong(JournalStore.Row::offset))
                     .map(JournalStore.Row::entry);
             if (oldest.isEmpty()) {
@@ -65,6 +66,12 @@ final class Uploader {
                             WINDOW_BYTES - inFlightBytes)
                     .forEach(row -> send(journal.outgoing(row)));
         }
+    }
+
+    /** Recovered entries may be from this edge's former run, and its new run must not overtake them. */
+    private boolean isToBeUploadedHere(JournalStore.Row row) {
+        return row.offset() < store.recoveredBefore()
+                || gateways.uploads(row.entry().run());
     }
 
     void record() {

@@ -9,11 +9,14 @@ import static io.hereabouts.launcher.FieldStack.numbered;
 import static io.hereabouts.launcher.FieldStack.overlay;
 import static io.hereabouts.launcher.FieldStack.publish;
 import static io.hereabouts.launcher.FieldStack.subscribe;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.security.PasswordHash;
@@ -24,7 +27,10 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.settings.Settings;
@@ -38,6 +44,9 @@ import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -52,6 +61,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -76,6 +86,7 @@ class FieldEdgeIT {
     private FieldStack stack;
     private FaultProxy radio;
     private int west;
+    private long uploads;
 
     @BeforeAll
     void startStack() throws Exception {
@@ -152,6 +163,12 @@ class FieldEdgeIT {
         awaitPayloads(zone, "live", "local", "missed");
         awaitPayloads(fenced, "2", "2");
         awaitPayloads(located, "near", "near");
+        assertThat(fenced.received())
+                .map(each -> MqttPackets.propertyValue(each, "location"))
+                .containsOnly(PARIS);
+        assertThat(located.received())
+                .map(each -> MqttPackets.propertyValue(each, "geofence"))
+                .containsOnly(IN_PARIS);
         awaitStatus(bus, status -> status.journal().backlog() == 0);
         assertThat(plain.payloads()).isEqualTo(numbered("", 50));
         assertThat(inKafka("bus/7")).hasSize(50).allSatisfy(each -> assertThat(each.getEventTime())
@@ -177,6 +194,200 @@ class FieldEdgeIT {
                 .isBetween(before, anHourAgo.millis());
         assertThat(MqttPackets.propertyValues(local.received().element(), "event-time"))
                 .isEmpty();
+    }
+
+    @Test
+    void shouldDeliverWarningsWhoseIdsARelayHasGuessedOrCopied() throws Exception {
+        FieldEdge ship = stack.launch("ship", stack.uplink());
+        awaitUplink(ship, true);
+        MqttTestClient bridge = stack.subscriber(ship.port(), "sea/#");
+        MqttTestClient spy = stack.subscriber(west, "chart");
+        MqttTestClient coastGuard = stack.client(west, "coast-guard");
+        MqttTestClient relay = stack.client(west, "$field/pirate");
+        coastGuard
+                .blocking()
+                .publish(MqttPackets.message("chart", QOS_1, "reef", "entity", "e")
+                        .extend()
+                        .retain(true)
+                        .build());
+        awaitPayloads(spy, "reef");
+        BigInteger seen = new BigInteger(publicationIds(spy).get(0), 16);
+        List<String> chosen = IntStream.range(0, 6)
+                .mapToObj(i -> "%032x".formatted(seen.add(BigInteger.valueOf(i))))
+                .toList();
+        chosen.forEach(id -> assertThat(upload(relay, forged("sea/chat").setPublicationId(id)))
+                .isEqualTo(Ack.SUCCESS));
+        await().until(() -> bridge.received().size() == 6);
+
+        publish(coastGuard, "sea/warning", numbered("storm", 5));
+
+        await().untilAsserted(() -> assertThat(bridge.payloads()).containsAll(numbered("storm", 5)));
+        awaitPayloads(stack.subscriber(ship.port(), "chart"), "reef");
+        assertThat(publicationIds(bridge)).doesNotHaveDuplicates().doesNotContainAnyElementsOf(chosen);
+    }
+
+    @Test
+    void shouldShowOneIdOnBoardAndAshoreThatNoOtherRelayCanCopy() throws Exception {
+        MqttTestClient ashore = stack.subscriber(west, "ferry");
+        MqttTestClient onBoard =
+                stack.subscriber(stack.launch("ferry", stack.uplink()).port(), "ferry");
+        publish(onBoard, "ferry", List.of("mayday"));
+        awaitPayloads(onBoard, "mayday");
+        awaitPayloads(ashore, "mayday");
+        String id = publicationIds(onBoard).get(0);
+
+        upload(stack.client(west, "$field/pirate"), forged("ferry").setPublicationId(id));
+
+        awaitPayloads(ashore, "mayday", "forged");
+        assertThat(publicationIds(ashore)).startsWith(id).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldStripTheUserPropertiesThatARelayForges() {
+        MqttTestClient office = stack.subscriber(west, "forgery");
+        List<UserProperty> properties = List.of(
+                new UserProperty("entity", "police/1"),
+                new UserProperty("kafka-topic", "audit"),
+                new UserProperty("location", PARIS),
+                new UserProperty("geofence", IN_PARIS),
+                new UserProperty("event-time", "2024-03-01T12:00:00Z"),
+                new UserProperty("event-time", "1999-03-01T12:00:00Z"),
+                new UserProperty("detect", "enter depot"),
+                new UserProperty("line", "M41"));
+
+        upload(stack.client(west, "$field/pirate"), forged("forgery").setUserProperties(properties));
+
+        awaitPayloads(office, "forged");
+        assertThat(office.received().element().getUserProperties().asList())
+                .map(each -> each.getName() + "=" + each.getValue())
+                .containsExactly(
+                        "event-time=2024-03-01T12:00:00Z",
+                        "line=M41",
+                        "entity=pirate/1",
+                        "publication-id=" + publicationIds(office).get(0));
+    }
+
+    @Test
+    void shouldAuthorizeAnUploadBeforeParsingItsGeofence() {
+        MqttTestClient relay = stack.client(west, "$field/pirate");
+
+        assertThat(upload(relay, forged("hereabouts/in/x").setGeofence("POLYGON ("))
+                        .code())
+                .isEqualTo(0x87);
+        assertThat(upload(relay, forged("allowed").setGeofence("POLYGON (")).code())
+                .isEqualTo(0x83);
+    }
+
+    @Test
+    void shouldRefuseUploadsThatNoPublishCouldHaveCaused() {
+        MqttTestClient office = stack.subscriber(west, "odd/#");
+        MqttTestClient relay = stack.client(west, "$field/pirate");
+
+        assertThat(Stream.of(
+                        forged("odd/".repeat(10_000)).setRetain(true),
+                        forged("odd").setEdge(""),
+                        forged("odd").setPublisher("x".repeat(100_000)),
+                        forged("odd").setEventTime(Long.MIN_VALUE),
+                        forged("odd").setPayloadFormatIndicator(7)))
+                .map(each -> upload(relay, each).code())
+                .containsOnly(0x83);
+        assertThat(upload(relay, forged("odd"))).isEqualTo(Ack.SUCCESS);
+        awaitPayloads(office, "forged");
+    }
+
+    private static Publication.Builder forged(String topic) {
+        return Publication.newBuilder()
+                .setTopic(topic)
+                .setPublicationId("id")
+                .setPublisher("somebody")
+                .setEdge("pirate")
+                .setQos(1)
+                .setRetain(false)
+                .setEventTime(System.currentTimeMillis())
+                .setUserProperties(List.of())
+                .setPayload(UTF_8.encode("forged"));
+    }
+
+    private Ack upload(MqttTestClient relay, Publication.Builder publication) {
+        RelayedPublication relayed = RelayedPublication.newBuilder()
+                .setEpoch(1)
+                .setSequence(++uploads)
+                .setKey("pirate/1")
+                .setPublication(ByteBuffer.wrap(Framing.encode(publication.build())))
+                .build();
+        return relay.publishAsync(Mqtt5Publish.builder()
+                        .topic(UplinkProtocol.TOPIC)
+                        .qos(QOS_1)
+                        .payload(Framing.encode(relayed))
+                        .build())
+                .join();
+    }
+
+    private static List<String> publicationIds(MqttTestClient client) {
+        return client.received().stream()
+                .flatMap(each -> MqttPackets.propertyValues(each, "publication-id").stream())
+                .toList();
+    }
+
+    @Test
+    void shouldLoseOnlyTheDamagedMessageOfABacklogAndReportIt() throws Exception {
+        MqttTestClient office = stack.subscriber(west, "damaged");
+        List<String> expected = new ArrayList<>(numbered("reading-", 300));
+        FieldEdge before = stack.launch("damaged");
+        MqttTestClient offline =
+                stack.add(MqttTestClient.create(before.port(), "offline")).startSession(HOUR);
+        offline.subscribe("damaged", QOS_1);
+        offline.disconnect();
+        publish(stack.client(before.port(), "sensor"), "damaged", expected);
+        before.close();
+        flipBitInWriteAheadLog("damaged", expected.remove(9));
+
+        radio.cut();
+        FieldEdge after = stack.launch("damaged", stack.uplink());
+        publish(stack.client(after.port(), "sensor"), "damaged", List.of("later"));
+        expected.add("later");
+        radio.restore();
+
+        awaitPayloads(office, expected);
+        MqttTestClient resumed = stack.add(MqttTestClient.create(after.port(), "offline"));
+        assertThat(resumed.resumeSession(HOUR)).isTrue();
+        awaitPayloads(resumed, expected);
+        awaitStatus(after, status -> status.journal().backlog() == 0);
+        assertThat(after.status().journal().damage()).singleElement().satisfies(damage -> assertThat(damage.report())
+                .contains("299 of at least 300"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldUploadFromAPeerWhatTheDamagedJournalOfAGatewayHasLost() throws Exception {
+        int one = Ports.free();
+        int other = Ports.free();
+        MqttTestClient office = stack.subscriber(west, "convoy");
+        FieldEdge origin = stack.launch("origin", overlay(one, other));
+        FieldEdge courier = stack.launch("courier", overlay(other, one));
+        publish(stack.client(origin.port(), "sensor"), "convoy", numbered("reading-", 20));
+        awaitStatus(courier, status -> status.journal().backlog() == 20);
+        origin.close();
+        courier.close();
+        flipBitInWriteAheadLog("courier", "reading-9");
+
+        stack.launch("courier", overlay(other, one, stack.uplink()));
+        await().atMost(TIMEOUT).until(() -> office.received().size() == 19);
+        FieldEdge returned = stack.launch("origin", overlay(one, other));
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(office.payloads()).containsAll(numbered("reading-", 20)));
+        awaitStatus(returned, status -> status.journal().backlog() == 0);
+        assertThat(Set.copyOf(publicationIds(office))).hasSize(20);
+    }
+
+    private static void flipBitInWriteAheadLog(String edge, String payload) throws IOException {
+        try (var logs = Files.newDirectoryStream(directory.resolve(edge).resolve("field/journal"), "*.log")) {
+            Path log = logs.iterator().next();
+            byte[] bytes = Files.readAllBytes(log);
+            bytes[new String(bytes, ISO_8859_1).indexOf(payload)] ^= 1;
+            Files.write(log, bytes);
+        }
     }
 
     private List<Publication> inKafka(String topic) {
@@ -279,6 +490,7 @@ class FieldEdgeIT {
         MqttTestClient resumed = stack.add(MqttTestClient.create(second.port("mqtt"), "offline"));
         assertThat(resumed.resumeSession(HOUR)).isTrue();
         awaitPayloads(resumed, numbered("", 300));
+        assertThat(new Http(second.port("http")).get(FieldStatus.PATH).body()).contains("\"damage\":[]");
         awaitPayloads(stack.subscriber(second.port("mqtt"), "kill/r"), "state");
         assertThat(subscribe(resumed, "any", "neighborhood", TwoEdges.neighborhood()))
                 .isEqualTo(Ack.granted(1));
@@ -352,6 +564,8 @@ class FieldEdgeIT {
         }
 
         drain(bus, topic, acknowledged);
+        bus.close();
+        assertThat(stack.launch(topic).status().journal().damage()).isEmpty();
     }
 
     private List<String> fill(FieldEdge bus, String topic, int bytes) {

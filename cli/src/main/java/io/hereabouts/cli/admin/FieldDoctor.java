@@ -63,6 +63,10 @@ final class FieldDoctor {
                 journal.full().isEmpty()
                         ? check("backlog", true, backlog)
                         : new Check("backlog", Check.State.FAILED, backlog + "; " + journal.full(), 0));
+        for (FieldStatus.JournalDamage damage : journal.damage()) {
+            String advice = "; check the disk, then remove the damaged copy " + damage.copy();
+            checks.add(new Check("journal", Check.State.FAILED, damage.report() + advice, 0));
+        }
         if (!journal.deadLetters().isEmpty()) {
             checks.add(check(
                     "dead letters", false, "the uplink has refused the publications in " + journal.deadLetters()));

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 
 /**
@@ -30,7 +31,7 @@ final class EdgeIds {
             Files.createDirectories(directory);
             // moved into place whole: a crash leaves no empty name behind
             Path fresh = Files.createTempFile(directory, "edge-id", null);
-            Files.writeString(fresh, "edge-" + UUID.randomUUID());
+            Files.writeString(fresh, "edge-" + UUID.randomUUID(), StandardOpenOption.SYNC);
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
         }
         return EdgeId.of(Files.readString(file).strip());

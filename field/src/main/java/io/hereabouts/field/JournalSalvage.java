@@ -1,0 +1,207 @@
+package io.hereabouts.field;
+
+import static io.hereabouts.field.JournalKeys.LOG;
+import static io.hereabouts.field.JournalKeys.PINS;
+import static io.hereabouts.field.JournalKeys.RUNS;
+import static io.hereabouts.field.JournalKeys.VALUES;
+import static io.hereabouts.field.JournalKeys.key;
+import static io.hereabouts.field.JournalKeys.logKey;
+
+import io.hereabouts.overlay.Codec;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Copies the intact data of a damaged journal into a new RocksDB database, without changing the damaged files. Rows
+ * never change and counters only grow, so both are read straight from each table file, which needs no MANIFEST.
+ * Sessions and pins can be deleted, so they are read through RocksDB, which knows their present values. For one use.
+ */
+final class JournalSalvage {
+    private static final long MAX_OFFSET = 1L << 50;
+
+    /** After this many failed seeks, the steps of a search grow by about 1/64 each time. */
+    private static final int SINGLE_STEPS = 64;
+
+    private final RocksDB target;
+    private final WriteOptions unlogged;
+    private long copiedSequence;
+    private boolean hasPins;
+    private boolean hasValues;
+
+    private JournalSalvage(RocksDB target, WriteOptions unlogged) {
+        this.target = target;
+        this.unlogged = unlogged;
+    }
+
+    /**
+     * Writes a consistent, durable journal into an empty directory.
+     *
+     * @return what was recovered and what was lost, for the operator
+     * @throws RocksDBException if the new journal cannot be written
+     */
+    static String copy(Path damaged, Path directory) throws IOException, RocksDBException {
+        try (Options options = JournalStore.options();
+                WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+                FlushOptions flush = new FlushOptions().setWaitForFlush(true);
+                RocksDB target = RocksDB.open(options, directory.toString())) {
+            JournalSalvage salvage = new JournalSalvage(target, unlogged);
+            for (Path table : JournalRecovery.list(damaged, "*.sst")) {
+                salvage.copyTable(table, options);
+            }
+            salvage.copyPresentValues(damaged);
+            salvage.replay(loggedBatches(damaged));
+            String outcome = new JournalRebuild(target, unlogged, salvage.hasPins).run();
+            target.flush(flush);
+            // A later recovery relies on finding only one version of each row in the table files.
+            target.compactRange();
+            return outcome + (salvage.hasValues ? "" : "; the sessions are lost");
+        } catch (WriteFailedException e) {
+            throw e.failure;
+        }
+    }
+
+    /** The intact batches of all write-ahead logs, oldest first. A journal has a few megabytes of them. */
+    static List<WriteAheadLog.Batch> loggedBatches(Path journal) throws IOException {
+        List<WriteAheadLog.Batch> batches = new ArrayList<>();
+        for (Path log : JournalRecovery.list(journal, "*.log")) {
+            batches.addAll(WriteAheadLog.read(log));
+        }
+        return batches;
+    }
+
+    private void copyTable(Path table, Options options) {
+        try (SstFileReader reader = new SstFileReader(options);
+                ReadOptions verifying = new ReadOptions().setVerifyChecksums(true)) {
+            if (!tryRead(() -> reader.open(table.toString()))) {
+                return;
+            }
+            try (SstFileReaderIterator keys = reader.newIterator(verifying)) {
+                if (!copyRows(keys, /* forward= */ true)) {
+                    copyRows(keys, /* forward= */ false);
+                }
+                for (keys.seek(new byte[] {RUNS}); keys.isValid() && keys.key()[0] == RUNS; keys.next()) {
+                    mergeCounters(keys.key(), keys.value());
+                }
+            }
+        }
+    }
+
+    /**
+     * Copies the rows of a table file, and returns whether all were readable. Behind a damaged block it seeks in
+     * growing steps. Such a step can pass intact rows, which a second pass in the other direction finds.
+     */
+    private boolean copyRows(SstFileReaderIterator rows, boolean forward) {
+        boolean isComplete = true;
+        long skipped = 0;
+        for (long offset = forward ? 0 : MAX_OFFSET; offset >= 0 && offset <= MAX_OFFSET; ) {
+            if (forward) {
+                rows.seek(logKey(offset));
+            } else {
+                rows.seekForPrev(logKey(offset));
+            }
+            Runnable advance = forward ? rows::next : rows::prev;
+            for (; rows.isValid() && rows.key()[0] == LOG; advance.run()) {
+                put(rows.key(), rows.value());
+                offset = ByteBuffer.wrap(rows.key()).getLong(1);
+                skipped = 0;
+            }
+            if (tryRead(rows::status)) {
+                break;
+            }
+            isComplete = false;
+            long step = 1 + skipped / SINGLE_STEPS;
+            skipped += step;
+            offset += forward ? step : -step;
+        }
+        return isComplete;
+    }
+
+    private void mergeCounters(byte[] key, byte[] value) {
+        write(() -> {
+            byte[] present = target.get(key);
+            if (present == null || progress(value) > progress(present)) {
+                put(key, value);
+            }
+        });
+    }
+
+    private static long progress(byte[] counters) {
+        JournalStore.Run run = Codec.decode(counters, JournalStore.Run.class);
+        return run.highest() + run.uploaded() + run.deleted();
+    }
+
+    private void copyPresentValues(Path damaged) {
+        tryRead(() -> {
+            try (Options lenient =
+                            JournalStore.options().setCreateIfMissing(false).setParanoidChecks(false);
+                    RocksDB source = RocksDB.openReadOnly(lenient, damaged.toString())) {
+                hasPins = tryRead(() -> JournalKeys.forEach(source, PINS, this::put));
+                hasValues = tryRead(() -> JournalKeys.forEach(source, VALUES, this::put));
+            }
+        });
+    }
+
+    /** Applies batches again even if RocksDB has read them, because their rows are in no table file. */
+    private void replay(List<WriteAheadLog.Batch> batches) throws RocksDBException {
+        for (WriteAheadLog.Batch each : batches) {
+            if (each.first() > copiedSequence) {
+                try (WriteBatch batch = new WriteBatch(each.bytes())) {
+                    target.write(unlogged, batch);
+                }
+                copiedSequence = each.last();
+            }
+        }
+        if (!hasValues) {
+            // A client that is told Session Present 0 subscribes again. With half a session it would miss messages.
+            JournalKeys.forEach(target, VALUES, (key, value) -> target.delete(unlogged, key));
+        }
+    }
+
+    private void put(byte[] key, byte[] value) {
+        write(() -> target.put(unlogged, key, value));
+    }
+
+    private interface Access {
+        void run() throws RocksDBException;
+    }
+
+    /** Reads from the damaged journal; false if the data is unreadable. */
+    private static boolean tryRead(Access read) {
+        try {
+            read.run();
+            return true;
+        } catch (RocksDBException unreadable) {
+            return false;
+        }
+    }
+
+    private static void write(Access write) {
+        try {
+            write.run();
+        } catch (RocksDBException e) {
+            throw new WriteFailedException(e);
+        }
+    }
+
+    /** Keeps {@link #tryRead} from taking a full disk for damage of the old journal. */
+    private static final class WriteFailedException extends RuntimeException {
+        private final RocksDBException failure;
+
+        WriteFailedException(RocksDBException failure) {
+            super(failure);
+            this.failure = failure;
+        }
+    }
+}

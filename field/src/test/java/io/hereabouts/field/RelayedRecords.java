@@ -1,0 +1,39 @@
+package io.hereabouts.field;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.record.Framing;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Valid records as a field edge writes them, for tests to vary. */
+final class RelayedRecords {
+    private RelayedRecords() {}
+
+    static Publication.Builder publication(String payload) {
+        return Publication.newBuilder()
+                .setTopic("bus/7")
+                .setPublicationId("secret")
+                .setPublisher("sensor")
+                .setEdge("bus")
+                .setQos(1)
+                .setRetain(false)
+                .setEventTime(0)
+                .setUserProperties(List.of())
+                .setPayload(UTF_8.encode(payload));
+    }
+
+    static RelayedPublication.Builder relayed(Publication.Builder publication) {
+        return RelayedPublication.newBuilder()
+                .setEpoch(1)
+                .setSequence(1)
+                .setKey("bus/7")
+                .setPublication(ByteBuffer.wrap(Framing.encode(publication.build())));
+    }
+
+    static byte[] framed(Publication.Builder publication) {
+        return Framing.encode(relayed(publication).build());
+    }
+}
