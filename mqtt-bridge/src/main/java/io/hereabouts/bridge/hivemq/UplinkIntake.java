@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.hivemq;
 
-import io.hereabouts.bridge.delivery.MessageFences;
 import com.hivemq.extension.sdk.api.packets.publish.PublishPacket;
 import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.MessageFences;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.hivemq.internal.ClientPipeline;

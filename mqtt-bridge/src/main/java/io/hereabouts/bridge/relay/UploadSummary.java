@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.relay;
 
-import org.jspecify.annotations.Nullable;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.text.Timestamps;
@@ -13,6 +12,7 @@ import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of an uploaded publication that its authorization depends on. Reading them takes time linear in the size of
@@ -48,7 +48,8 @@ public record UploadSummary(PublishRules.Facts facts, boolean retain, boolean ha
                 payloadBytes,
                 propertyBytes + relayed.getPublication().remaining() - payloadBytes,
                 Keys.isEntity(relayed.getKey()) ? List.of(relayed.getKey()) : List.of());
-        return new UploadSummary(facts, publication.getRetain(), publication.getLocation() != null, publication.getGeofence());
+        return new UploadSummary(
+                facts, publication.getRetain(), publication.getLocation() != null, publication.getGeofence());
     }
 
     private static void checkEnvelope(RelayedPublication relayed) {
