@@ -31,7 +31,6 @@ final class JournalThread implements Executor, AutoCloseable {
             failed = true;
             runtime.fail(error);
         });
-        runtime.watchdog().watch("the journal thread", loop::probe);
         this.store = store;
     }
 

@@ -31,6 +31,7 @@ public final class GeodesicProximity {
 
     private static final int FEW = 16;
     private static final int STEPS_PER_EDGE = 30;
+    private static final double MAX_METRES_PER_DEGREE = 111_700;
     private static final double NEAR_POLE = 85;
     private static final double MAX_RISE = 0.05;
     /** In metres. The equator never rises, but along enough of it the distance of a point rises before it falls. */
@@ -70,13 +71,7 @@ public final class GeodesicProximity {
         if (edges.size() > FEW) {
             List<?> candidates = index().query(near);
             budget.spend(2L * candidates.size());
-            for (Object mine : candidates) {
-                if (mayBeWithin(other, (Segment) mine, metres, budget)
-                        && isWithin(other, (Segment) mine, metres, budget)) {
-                    return true;
-                }
-            }
-            return false;
+            return isAnyWithin(other, candidates, metres, budget);
         }
         for (Segment mine : edges) {
             if (near.intersects(mine.box())
@@ -86,6 +81,45 @@ public final class GeodesicProximity {
             }
         }
         return false;
+    }
+
+    /**
+     * A large distance, such as the accuracy of a bad GPS fix, makes thousands of edges candidates. The index returns
+     * neighbors together, so one edge that is much too far away rules out many that follow it.
+     */
+    private static boolean isAnyWithin(Segment other, List<?> candidates, double metres, WorkBudget budget) {
+        FarDisk far = null;
+        for (Object candidate : candidates) {
+            Segment mine = (Segment) candidate;
+            if ((far != null && far.contains(mine)) || !mayBeWithin(other, mine, metres, budget)) {
+                continue;
+            }
+            if (candidates.size() > FEW) {
+                double excess = betweenMiddles(other, mine, budget) - other.length() / 2 - metres;
+                far = new FarDisk(mine.middleLon(), mine.middleLat(), excess / MAX_METRES_PER_DEGREE);
+            }
+            if ((far == null || !far.contains(mine)) && isWithin(other, mine, metres, budget)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A disk in the lon/lat plane whose points are all too far away, by the triangle inequality. */
+    private record FarDisk(double lon, double lat, double radiusDegrees) {
+        boolean contains(Segment edge) {
+            return contains(edge.lon1() - lon, edge.lat1() - lat) && contains(edge.lon2() - lon, edge.lat2() - lat);
+        }
+
+        private boolean contains(double east, double north) {
+            return Math.sqrt(east * east + north * north) < radiusDegrees;
+        }
+    }
+
+    private static double betweenMiddles(Segment a, Segment b, WorkBudget budget) {
+        budget.spend(GeodesicPoint.GEODESIC_STEPS);
+        return Geodesic.WGS84.Inverse(a.middleLat(), a.middleLon(), b.middleLat(), b.middleLon(), GeodesicMask.DISTANCE)
+                .s12;
     }
 
     /** Rules out most pairs without a geodesic. The box of a long diagonal edge holds much that is far from it. */
@@ -99,10 +133,7 @@ public final class GeodesicProximity {
         if (isFlat(a, metres) && isFlat(b, metres)) {
             return isAnEndWithin(a, b, metres, budget);
         }
-        budget.spend(GeodesicPoint.GEODESIC_STEPS);
-        double middles = Geodesic.WGS84.Inverse(
-                        a.middleLat(), a.middleLon(), b.middleLat(), b.middleLon(), GeodesicMask.DISTANCE)
-                .s12;
+        double middles = betweenMiddles(a, b, budget);
         if (middles <= metres) {
             return true;
         }

@@ -8,6 +8,7 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.session.SessionDirectory;
 import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.ops.ClientInfo;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -162,25 +164,21 @@ public final class ClientReports {
 
     /** The checks of a publication for each of the client's subscriptions, named as {@link Explanation} does. */
     private List<Explanation.Path> check(String client, Probe probe, Disclosure disclosure) {
-        record Checked(Subscription subscription, List<Explanation.Step> steps) {}
-        List<Checked> checked = Futures.await(
-                loop.query(() -> subscriptions.table().ofClient(client).stream()
-                        .filter(Subscription::isRouted)
-                        .map(each -> new Checked(
-                                each,
-                                probe.check(
-                                        each,
-                                        subscriptions.table(),
-                                        outboxes.fanOut().events(),
-                                        disclosure)))
-                        .toList()),
-                TIMEOUT,
-                "check a publication");
         List<Explanation.Path> paths = new ArrayList<>();
-        for (Checked each : checked) {
-            List<Explanation.Step> steps = new ArrayList<>(each.steps());
-            steps.addAll(probe.checkContent(each.subscription().constraint()));
-            paths.add(new Explanation.Path(Explanation.name(each.subscription(), subscriptions.edge()), steps));
+        SubscriptionTable table = subscriptions.table();
+        for (Served served : served(client)) {
+            Subscription each = served.subscription();
+            // One task for each subscription, so that other clients are served in between.
+            Future<Optional<List<Explanation.Step>>> checked =
+                    loop.query(() -> Optional.ofNullable(table.get(each.key()))
+                            .filter(Subscription::isRouted)
+                            .map(present -> probe.check(
+                                    present, table, outboxes.fanOut().events(), disclosure)));
+            Futures.await(checked, TIMEOUT, "check a publication").ifPresent(spatial -> {
+                List<Explanation.Step> steps = new ArrayList<>(spatial);
+                steps.addAll(probe.checkContent(each.constraint()));
+                paths.add(new Explanation.Path(Explanation.name(each, subscriptions.edge()), steps));
+            });
         }
         return paths;
     }

@@ -93,7 +93,7 @@ public final class EdgeLoop implements Executor, AutoCloseable {
     }
 
     /** Runs a {@link LoopWatchdog}'s task ahead of the queue, because a loop with a long queue is not stuck. */
-    public void probe(Runnable task) {
+    void probe(Runnable task) {
         probe.set(task);
         execute(() -> {});
     }

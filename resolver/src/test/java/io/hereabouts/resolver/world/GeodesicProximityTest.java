@@ -90,4 +90,21 @@ final class GeodesicProximityTest {
                 .as(pair)
                 .isFalse();
     }
+
+    /** The fix is about 1,400 km from the district, so all edges are in its bounding box and none is near enough. */
+    @Test
+    void shouldTestAVeryInaccurateFixWithLittleWork() {
+        Geometry district =
+                new GeometryFactory().createPoint(new Coordinate(13.4, 52.5)).buffer(0.05, 1_000);
+        long[] steps = {0};
+
+        boolean near = new GeodesicProximity(district)
+                .isWithin(
+                        district.getFactory().createPoint(new Coordinate(0, 43.5)),
+                        1_390_000,
+                        more -> steps[0] += more);
+
+        assertThat(near).isFalse();
+        assertThat(steps[0]).isLessThan(20_000);
+    }
 }
