@@ -86,7 +86,7 @@ final class LocalRouter implements Subscriptions.Requests {
     }
 
     @Override
-    public void request(Interest interest, String descriptor, long requestId) {
+    public void request(Interest interest, String descriptor, long requestId, @Nullable String user) {
         boolean moving = NeighborhoodDescriptor.isMoving(descriptor);
         if (moving || Geofence.OfEntity.ofCanonical(descriptor).isPresent()) {
             runtime.loop()

@@ -10,6 +10,8 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.schemas.kafka.UserHeader;
+import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
@@ -157,5 +159,22 @@ class UnboundedWorkIT {
         try (MqttTestClient again = secured.client("costly", "root", "secret")) {
             assertThat(again.resumeSession(0)).as("Session Present").isFalse();
         }
+    }
+
+    @Test
+    void shouldTellTheResolverWhichUserAsksForANeighborhood() {
+        assertThat(subscribe("watcher", "traffic/#", "neighborhood", SecuredStack.ZONE))
+                .isEqualTo(Ack.SUCCESS);
+
+        assertThat(secured.stack.records(secured.stack.topics.interests()))
+                .anyMatch(record -> "watcher".equals(UserHeader.read(record.headers())));
+    }
+
+    @Test
+    void shouldRefuseAWillWithATangledGeofence() {
+        Mqtt5Publish will = message("t", AT_LEAST_ONCE, "", "geofence", HostileGeometries.bandWithCrossingHoles(860));
+
+        assertThat(connackCode("nobody", will)).isEqualTo(0x86);
+        assertThat(connackCode("root", will)).isEqualTo(0x83);
     }
 }

@@ -56,7 +56,7 @@ final class Lease {
             return;
         }
         long now = clock.millis();
-        edges.put(Partitions.partitionOf(key, 1), key, record(), () -> renewedAt = now);
+        edges.put(Partitions.partitionOf(key, 1), key, record(), /* user= */ null, () -> renewedAt = now);
     }
 
     /** The lease is lost: nothing more is written under its key. */
@@ -103,7 +103,7 @@ final class Lease {
             return;
         }
         ended = true;
-        edges.put(Partitions.partitionOf(key, 1), key, null, () -> {});
+        edges.put(Partitions.partitionOf(key, 1), key, null, /* user= */ null, () -> {});
     }
 
     /** Retries the writes that failed. */

@@ -8,13 +8,12 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +23,6 @@ final class Retained {
 
     /** About how much memory the objects around a publication take. */
     private static final int OVERHEAD_BYTES = 320;
-
-    /** The header of a record in {@code retained} that names the user who is charged for it, in UTF-8. */
-    static final String USER_HEADER = "user";
 
     private final RetainedKey key;
     private final SourcePosition position;
@@ -62,10 +58,7 @@ final class Retained {
             throw new UndecodableException("the publication's topic name does not match its key");
         }
         TopicPartition log = new TopicPartition(record.topic(), record.partition());
-        Header header = record.headers().lastHeader(USER_HEADER);
-        String user = header == null || header.value() == null
-                ? null
-                : new String(header.value(), StandardCharsets.UTF_8).intern();
+        String user = UserHeader.read(record.headers());
         return new Retained(key, position, record.value(), RecordRef.of(log, record, publication), message, user);
     }
 

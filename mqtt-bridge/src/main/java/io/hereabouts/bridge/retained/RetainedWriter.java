@@ -9,8 +9,8 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.Framing;
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -141,9 +141,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
         byte[] bytes = key.bytes();
         var record = new ProducerRecord<>(
                 topic, Partitions.partitionOf(bytes, partitions), time, bytes, value, at.headers());
-        if (user != null) {
-            record.headers().add(Retained.USER_HEADER, user.getBytes(StandardCharsets.UTF_8));
-        }
+        UserHeader.write(record.headers(), user);
         return record;
     }
 }

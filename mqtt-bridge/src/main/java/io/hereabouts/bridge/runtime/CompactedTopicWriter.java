@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.schemas.kafka.UserHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,10 @@ public final class CompactedTopicWriter {
 
     private static final class Desired {
         byte @Nullable [] value;
+
+        @Nullable
+        String user;
+
         int partition;
         long version;
         boolean inFlight;
@@ -38,11 +43,13 @@ public final class CompactedTopicWriter {
      * The key is to have this value.
      *
      * @param value null removes the key
+     * @param user see {@link UserHeader}
      * @param stored run by the owner once Kafka has acknowledged this value or a later one
      */
-    public void put(int partition, byte[] key, byte @Nullable [] value, Runnable stored) {
+    public void put(int partition, byte[] key, byte @Nullable [] value, @Nullable String user, Runnable stored) {
         Desired entry = wanted.computeIfAbsent(ByteBuffer.wrap(key), k -> new Desired());
         entry.value = value;
+        entry.user = user;
         entry.partition = partition;
         entry.version++;
         entry.stored.add(stored);
@@ -66,9 +73,9 @@ public final class CompactedTopicWriter {
     private void send(byte[] key, Desired entry) {
         long version = entry.version;
         entry.inFlight = true;
-        producer.send(
-                new ProducerRecord<>(topic, entry.partition, key, entry.value),
-                (offset, failure) -> owner.execute(() -> finished(key, entry, version, failure == null)));
+        ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, entry.partition, key, entry.value);
+        UserHeader.write(record.headers(), entry.user);
+        producer.send(record, (offset, failure) -> owner.execute(() -> finished(key, entry, version, failure == null)));
     }
 
     private void finished(byte[] key, Desired entry, long version, boolean success) {

@@ -24,21 +24,25 @@ final class InterestWriter implements Subscriptions.Requests {
     }
 
     @Override
-    public void request(Interest interest, String descriptor, long requestId) {
-        put(interest, Framing.encode(new InterestRequest(descriptor, requestId)));
+    public void request(Interest interest, String descriptor, long requestId, @Nullable String user) {
+        put(interest, Framing.encode(new InterestRequest(descriptor, requestId)), user);
     }
 
     @Override
     public void withdraw(Interest interest) {
-        put(interest, null);
+        put(interest, null, null);
     }
 
     boolean isFlushed() {
         return writer.unacknowledged() == 0;
     }
 
-    private void put(Interest interest, byte @Nullable [] value) {
+    private void put(Interest interest, byte @Nullable [] value, @Nullable String user) {
         writer.put(
-                Partitions.partitionOf(interest.neighborhood(), partitions), Keys.interest(interest), value, () -> {});
+                Partitions.partitionOf(interest.neighborhood(), partitions),
+                Keys.interest(interest),
+                value,
+                user,
+                () -> {});
     }
 }

@@ -25,6 +25,10 @@ final class Interests {
 
     /** Notified once, then forgotten; it may call back. */
     interface Waiter {
+        /** Null without a security file. */
+        @Nullable
+        String user();
+
         void active();
 
         void refused(ReasonCode reasonCode, String reason);
@@ -291,7 +295,8 @@ final class Interests {
             requested.put(state.requestId, interest);
         }
         state.sentAt = now;
-        requests.request(interest, state.descriptor, state.requestId);
+        String user = state.waiters.isEmpty() ? null : state.waiters.get(0).user();
+        requests.request(interest, state.descriptor, state.requestId, user);
     }
 
     private void activateIfApplied(long requestId, State state) {

@@ -39,7 +39,8 @@ public final class Subscriptions {
 
     /** Where interests go; they must arrive in order, and are retried by the receiver until they have. */
     public interface Requests {
-        void request(Interest interest, String descriptor, long requestId);
+        /** @param user the user of a SUBSCRIBE that waits for the interest; null if there is none */
+        void request(Interest interest, String descriptor, long requestId, @Nullable String user);
 
         void withdraw(Interest interest);
     }
@@ -193,6 +194,11 @@ public final class Subscriptions {
     private void await(
             PendingSubscription pendingSubscription, Interest interest, String descriptor, long now, Runnable then) {
         Interests.Waiter waiter = new Interests.Waiter() {
+            @Override
+            public @Nullable String user() {
+                return sessions.userOf(pendingSubscription.client());
+            }
+
             @Override
             public void active() {
                 then.run();

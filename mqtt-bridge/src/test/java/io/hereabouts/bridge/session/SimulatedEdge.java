@@ -253,7 +253,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests, Broker
     }
 
     @Override
-    public void request(Interest interest, String descriptor, long requestId) {
+    public void request(Interest interest, String descriptor, long requestId, @Nullable String user) {
         requested.add(interest);
         otherWrites.add(() -> kafka.request(interest, requestId));
     }

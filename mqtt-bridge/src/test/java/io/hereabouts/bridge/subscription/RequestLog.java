@@ -5,6 +5,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Records in words which interests are requested and withdrawn. */
 public final class RequestLog implements Subscriptions.Requests {
@@ -12,7 +13,7 @@ public final class RequestLog implements Subscriptions.Requests {
     final List<String> log = new ArrayList<>();
 
     @Override
-    public void request(Interest interest, String descriptor, long requestId) {
+    public void request(Interest interest, String descriptor, long requestId, @Nullable String user) {
         log.add("request " + requestId + " " + name(interest.neighborhood()) + " " + interest.topicFilter());
     }
 

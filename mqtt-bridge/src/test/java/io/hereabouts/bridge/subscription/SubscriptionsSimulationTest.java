@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Clients subscribe, are refused, unsubscribe and go at random. */
@@ -37,7 +38,7 @@ class SubscriptionsSimulationTest {
         List<long[]> ids = new ArrayList<>();
         Subscriptions.Requests requests = new Subscriptions.Requests() {
             @Override
-            public void request(Interest interest, String descriptor, long requestId) {
+            public void request(Interest interest, String descriptor, long requestId, @Nullable String user) {
                 requested.merge(interest, 1, Integer::sum);
                 ids.add(new long[] {requestId});
             }

@@ -9,10 +9,12 @@ import io.hereabouts.resolver.world.MissingEntities;
 import io.hereabouts.resolver.world.WorldChange;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class InterestProcessor implements FilterListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(InterestProcessor.class);
+
+    /** Stands for the resolver itself, and for all clients of edges without a security file. */
+    private static final String NO_USER = "\0";
 
     private final FilterRegistry registry;
     private final RestoredInterests restored;
@@ -137,7 +142,10 @@ public final class InterestProcessor implements FilterListener {
                 leave(interest, input);
             } else {
                 InterestRequest request = Framing.decode(record.value(), InterestRequest.class);
-                join(new Request(interest, request.getRequestId(), input), request.getDescriptor());
+                join(
+                        new Request(interest, request.getRequestId(), input),
+                        request.getDescriptor(),
+                        Objects.requireNonNullElse(UserHeader.read(record.headers()), NO_USER));
             }
         } catch (UndecodableException e) {
             deadLetter(record, input, "undecodable", String.valueOf(e.getMessage()));
@@ -182,7 +190,7 @@ public final class InterestProcessor implements FilterListener {
         }
     }
 
-    private void join(Request request, String descriptor) {
+    private void join(Request request, String descriptor, String user) {
         NeighborhoodId id = request.interest().neighborhood();
         if (id.hasMembers() && !NeighborhoodId.ofCanonical(descriptor).equals(id)) {
             decide(() -> Decision.refused(
@@ -192,7 +200,7 @@ public final class InterestProcessor implements FilterListener {
                             "$: descriptor is not the canonical form of neighborhood " + id)));
             return;
         }
-        decide(() -> registry.join(request, descriptor));
+        decide(user, () -> registry.join(request, descriptor));
     }
 
     private void leave(Interest interest, InputOffset input) {
@@ -216,7 +224,12 @@ public final class InterestProcessor implements FilterListener {
         writer.deadLetter(record, reason, detail, () -> epoch.offsets().finished(input), epoch::fail);
     }
 
-    private synchronized void decide(Supplier<Decision> step) {
+    private void decide(Supplier<Decision> step) {
+        decide(NO_USER, step);
+    }
+
+    /** @param user whose share of the threads the resulting resolutions take */
+    private synchronized void decide(String user, Supplier<Decision> step) {
         if (!epoch.mayWrite()) {
             return;
         }
@@ -227,7 +240,7 @@ public final class InterestProcessor implements FilterListener {
         writer.perform(decision, epoch.offsets(), epoch::fail);
         for (Decision.Resolve resolve : decision.resolutions()) {
             try {
-                resolutions.execute(() -> resolve(resolve));
+                resolutions.execute(user, () -> resolve(resolve));
             } catch (RejectedExecutionException e) {
                 epoch.fail(e);
             }

@@ -23,8 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.locationtech.jts.geom.Geometry;
@@ -49,7 +47,7 @@ public final class ResolutionExecutor implements AutoCloseable {
     private final int partitions;
     private final FilterMetrics metrics;
     private final int threads;
-    private final ExecutorService workers;
+    private final FairWorkers workers;
     private final ThreadWatchdog watchdog;
 
     /** @param partitions of {@code filters} */
@@ -61,7 +59,7 @@ public final class ResolutionExecutor implements AutoCloseable {
         this.threads = threads;
         this.metrics = metrics;
         AtomicInteger number = new AtomicInteger();
-        this.workers = Executors.newFixedThreadPool(threads, work -> {
+        this.workers = new FairWorkers(threads, work -> {
             Thread worker = new Thread(work, "hereabouts-resolver-worker-" + number.incrementAndGet());
             worker.setDaemon(true);
             return worker;
@@ -77,9 +75,9 @@ public final class ResolutionExecutor implements AutoCloseable {
         return Math.max(1, threads / 2);
     }
 
-    /** Runs a task that calls {@link #resolve} on the pool. */
-    void execute(Runnable task) {
-        workers.execute(() -> watchdog.watch(task));
+    /** Runs a task that calls {@link #resolve} on the pool, in turn with the tasks of other users. */
+    void execute(String user, Runnable task) {
+        workers.execute(user, () -> watchdog.watch(task));
     }
 
     /** The version of the world; 0 if it cannot be asked. */
@@ -207,7 +205,7 @@ public final class ResolutionExecutor implements AutoCloseable {
 
     @Override
     public void close() {
-        workers.shutdownNow();
+        workers.close();
     }
 
     private static final class TooLargeException extends Exception {

@@ -1,0 +1,63 @@
+package io.hereabouts.resolver.filters;
+
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * A thread pool that no single user can occupy. It has one thread more than a user may have tasks in it. A user's further
+ * tasks wait outside the pool, so users take turns. Thread-safe.
+ */
+final class FairWorkers implements AutoCloseable {
+
+    private static final class Tasks {
+        final Queue<Runnable> waiting = new ArrayDeque<>();
+        int inPool;
+    }
+
+    private final int threadsPerUser;
+    private final ExecutorService pool;
+    private final Map<String, Tasks> byUser = new HashMap<>();
+
+    FairWorkers(int threadsPerUser, ThreadFactory threads) {
+        this.threadsPerUser = threadsPerUser;
+        this.pool = Executors.newFixedThreadPool(threadsPerUser + 1, threads);
+    }
+
+    /** @throws RejectedExecutionException if the pool is closed */
+    synchronized void execute(String user, Runnable task) {
+        Tasks tasks = byUser.computeIfAbsent(user, absent -> new Tasks());
+        if (tasks.inPool == threadsPerUser) {
+            tasks.waiting.add(task);
+            return;
+        }
+        pool.execute(() -> {
+            try {
+                task.run();
+            } finally {
+                finished(user, tasks);
+            }
+        });
+        tasks.inPool++;
+    }
+
+    private synchronized void finished(String user, Tasks tasks) {
+        tasks.inPool--;
+        if (!tasks.waiting.isEmpty() && !pool.isShutdown()) {
+            execute(user, tasks.waiting.remove());
+        } else if (tasks.inPool == 0) {
+            byUser.remove(user);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        byUser.clear();
+        pool.shutdownNow();
+    }
+}

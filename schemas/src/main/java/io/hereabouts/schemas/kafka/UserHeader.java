@@ -1,0 +1,32 @@
+package io.hereabouts.schemas.kafka;
+
+import java.nio.charset.StandardCharsets;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Kafka header {@code user} in {@code retained} and {@code interests}. It names, in UTF-8, the user whose share of a
+ * limit the record counts against. Records from an edge without a security file do not have it. Stateless.
+ */
+public final class UserHeader {
+
+    private static final String NAME = "user";
+
+    private UserHeader() {}
+
+    /** Adds the header, unless the user is null. */
+    public static void write(Headers headers, @Nullable String user) {
+        if (user != null) {
+            headers.add(NAME, user.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Returns null if there is no such header. The name is interned, because many records have the same. */
+    public static @Nullable String read(Headers headers) {
+        Header header = headers.lastHeader(NAME);
+        return header == null || header.value() == null
+                ? null
+                : new String(header.value(), StandardCharsets.UTF_8).intern();
+    }
+}
