@@ -101,10 +101,10 @@ public final class Subscriptions {
         Optional<String> full = reserveMemory(pendingSubscription);
         pending.add(pendingSubscription);
         pendingBytes.merge(wanted.client(), wanted.bytes(), Long::sum);
-        if (!wanted.isRouted()) {
-            ready(pendingSubscription, "");
-        } else if (full.isPresent()) {
+        if (full.isPresent()) {
             refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, full.get());
+        } else if (!wanted.isRouted()) {
+            ready(pendingSubscription, "");
         } else {
             awaitAreas(
                     pendingSubscription,

@@ -414,6 +414,13 @@ class SubscriptionsTest {
     }
 
     @Test
+    void shouldLimitTheMemoryOfTopicFiltersThatAreNotRouted() {
+        IntStream.range(0, 400).forEach(i -> begin(plain("greedy", "$" + i + "/".repeat(899)), 0));
+
+        assertThat(log).last().asString().startsWith("refused greedy 97");
+    }
+
+    @Test
     void shouldLimitTheMemoryOfAClientsTopicFilters() {
         IntStream.range(0, 400).forEach(i -> begin(plain("greedy", i + "/".repeat(899)), 0));
 
