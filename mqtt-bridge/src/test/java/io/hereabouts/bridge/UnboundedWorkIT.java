@@ -17,6 +17,7 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -123,6 +124,20 @@ class UnboundedWorkIT {
         assertThat(connackCode("alice", invalid)).isEqualTo(0x87);
         assertThat(publish("root", invalid).code()).isEqualTo(0x83);
         assertThat(connackCode("root", invalid)).isEqualTo(0x83);
+    }
+
+    @Test
+    void shouldSendNoStatusWhenTheNeighborhoodIdMakesNoValidTopicName() {
+        try (MqttTestClient client = secured.connected("long-ids", "root")) {
+            client.subscribe("$hereabouts/neighborhoods/#", AT_LEAST_ONCE);
+            for (String id : List.of("%".repeat(22_000), "é".repeat(32_760), DEEP_TOPIC, "short")) {
+                client.subscribe("t", AT_LEAST_ONCE, "neighborhood", SecuredStack.ZONE, "neighborhood-id", id);
+            }
+
+            await().untilAsserted(() -> assertThat(client.received())
+                    .extracting(status -> status.getTopic().toString())
+                    .containsOnly("$hereabouts/neighborhoods/short"));
+        }
     }
 
     @Test

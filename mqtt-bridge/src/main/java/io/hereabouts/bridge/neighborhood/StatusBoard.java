@@ -5,6 +5,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.model.topic.TopicName;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -140,9 +141,19 @@ final class StatusBoard {
         }
         String id = subscription.name().orElseThrow();
         String topic = HiddenTopics.status(id);
-        if (filtersOf(subscription.client()).anyMatch(filter -> filter.matches(topic))) {
+        if (filtersOf(subscription.client()).anyMatch(filter -> filter.matches(topic)) && isTopicName(topic)) {
             boolean isWhole = mayInspect.test(subscription.client(), status.neighborhood());
             output.send(subscription.client(), topic, id, isWhole ? status.json() : status.stateJson());
+        }
+    }
+
+    /** A neighborhood-id can be too long or too deep for a topic name, and HiveMQ checks neither. */
+    private static boolean isTopicName(String topic) {
+        try {
+            TopicName.parse(topic);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
         }
     }
 
