@@ -49,7 +49,7 @@ final class BackgroundApi {
                     .result(image);
             return null;
         } catch (IOException e) {
-            // its message has the URL, which may have an API key
+            // The exception's message quotes the URL, which may contain an API key.
             throw new HttpStatusException(
                     502, "console.background-tiles: no tile: " + e.getClass().getSimpleName());
         }
@@ -59,8 +59,8 @@ final class BackgroundApi {
         try {
             return new URI(url).toURL().openConnection();
         } catch (URISyntaxException | IOException e) {
-            // its message has the URL, which may have an API key
-            throw new HttpStatusException(502, "console.background-tiles: is no valid URL; percent-encode it");
+            // The exception's message quotes the URL, which may contain an API key.
+            throw new HttpStatusException(502, "console.background-tiles: is not a valid URL; percent-encode it");
         }
     }
 }

@@ -51,7 +51,7 @@ final class FieldJournal implements Journal {
 
     private record Owner(String edge, int run) {}
 
-    /** More than a record takes besides its publication and its key. */
+    /** An upper bound on the size of a {@link RelayedPublication} without its publication and its key. */
     private static final int RECORD_OVERHEAD_BYTES = 50;
 
     /**

@@ -84,7 +84,10 @@ final class JournalLog implements DeliveryLog {
                 Optional.empty());
     }
 
-    /** Empty for state, for duplicates, and for what an earlier version has stored under wider limits. Thread-safe. */
+    /**
+     * Parses a row for delivery. Returns empty for state, for a duplicate, and for a publication that an earlier
+     * version has stored under wider limits. Thread-safe.
+     */
     static Optional<Parsed> parse(JournalStore.Row row, UserPropertyNames names) {
         try {
             if (row.id().isEmpty()) {

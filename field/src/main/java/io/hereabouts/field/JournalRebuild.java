@@ -40,7 +40,7 @@ final class JournalRebuild {
     /** Sessions may hold offsets of lost rows at the end of the journal, so new rows begin far beyond that end. */
     private static final long OFFSET_LEAP = 1L << 30;
 
-    /** What is known of a run so far. */
+    /** The counters of a run, computed from the rows that have been indexed so far. */
     private static final class Counters {
         final int run;
         final Run salvaged;

@@ -520,7 +520,7 @@ final class JournalStore implements AutoCloseable {
         return key.length >= bytes && Arrays.equals(key, 0, bytes, of, 0, bytes);
     }
 
-    /** What an encoded row counts towards {@link #bytes}. */
+    /** The number of bytes that an encoded row adds to {@link #bytes}. */
     static long size(byte[] row) {
         return (long) row.length + INDEX_BYTES;
     }

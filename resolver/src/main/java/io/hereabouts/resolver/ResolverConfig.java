@@ -119,7 +119,7 @@ public record ResolverConfig(
                 kafka, topics, groupId, threads, linger, sessionTimeout, maxPending, newExpiry, stuckAfter);
     }
 
-    /** The same with another CPU time after which a thread is stuck. */
+    /** Returns a copy with another CPU time after which a thread is stuck. */
     public ResolverConfig withStuckAfter(Duration cpuTime) {
         return new ResolverConfig(
                 kafka, topics, groupId, threads, linger, sessionTimeout, maxPending, edgeExpiry, cpuTime);

@@ -14,7 +14,7 @@ public sealed interface Area extends Geofence permits Circle, Polygons, StageAre
     /** Whether the location is inside or on the border. */
     boolean covers(Location location, WorkBudget budget);
 
-    /** The same test with a budget of its own, which only a moving stage can exceed. */
+    /** Whether the location is inside or on the border. Uses a new budget, which only a moving stage can exceed. */
     default boolean covers(Location location) {
         return covers(location, WorkBudget.forOneLocation());
     }

@@ -9,8 +9,8 @@ package io.hereabouts.model.topic;
 public record TopicFilter(String value) {
 
     /**
-     * The most levels of a topic filter or topic name that an edge accepts. Topic trees are searched recursively, HiveMQ
-     * finds no subscriber beyond 1,000 levels, and hidden topics need a few of those.
+     * The most levels of a topic filter or topic name that an edge accepts. Topic trees are searched recursively,
+     * HiveMQ finds no subscriber beyond 1,000 levels, and hidden topics need a few of those.
      */
     public static final int MAX_LEVELS = 900;
 

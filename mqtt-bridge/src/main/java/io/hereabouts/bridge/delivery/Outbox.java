@@ -474,8 +474,8 @@ public final class Outbox {
     }
 
     /**
-     * Whether a checkpoint at the beginning of the present {@linkplain Outboxes#nextRound round} would pass a copy, or fixes
-     * that its stored event state lacks.
+     * Whether a checkpoint at the beginning of the present {@linkplain Outboxes#nextRound round} would pass a copy, or
+     * fixes that its stored event state lacks.
      */
     public boolean isLagging() {
         Copy oldest = window.size() > 0 ? window.copies().iterator().next() : waiting.peek();

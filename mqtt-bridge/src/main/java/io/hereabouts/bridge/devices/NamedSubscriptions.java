@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the subscriptions below {@code hereabouts/in/} as the devices file defines them. A changed one is replaced as
- * by a SUBSCRIBE. If that would be refused, it is {@linkplain Constraint#isSuspended suspended} until the file allows it
- * again: MQTT cannot notify a client that one subscription has ended, so it would never subscribe again. Owned by the
- * edge's thread, but for {@link #parse}.
+ * by a SUBSCRIBE. If that would be refused, it is {@linkplain Constraint#isSuspended suspended} until the file allows
+ * it again: MQTT cannot notify a client that one subscription has ended, so it would never subscribe again. Owned by
+ * the edge's thread, but for {@link #parse}.
  */
 public final class NamedSubscriptions implements SessionListener, SubscriptionListener {
 

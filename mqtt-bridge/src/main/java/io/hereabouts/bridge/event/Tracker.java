@@ -105,7 +105,7 @@ final class Tracker {
         try {
             visit(track, visitsAfter(before, fix, track.advance(fix), routed, out));
         } catch (TooComplexException e) {
-            // The track keeps its visits, so the next fix reports the enters and exits that are still due.
+            // The track keeps its old visits, so the events of this unfinished fix must not be reported.
             out.subList(reported, out.size()).clear();
             throw e;
         } finally {

@@ -121,7 +121,7 @@ public final class ContentFilter {
             }
         }
 
-        /** The size of the largest variable in bytes, at most 64 KiB. A parsed JSON value counts as at least 8 bytes. */
+        /** The size of the largest variable in bytes, at most 64 KiB. Each JSON value counts as at least 8 bytes. */
         public int size() {
             return variables.size();
         }

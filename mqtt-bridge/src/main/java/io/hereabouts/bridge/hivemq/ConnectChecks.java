@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the will and the location of a CONNECT. A will is checked like a PUBLISH. Nothing is parsed before the client is
- * authenticated, and a will's geofence is parsed only if the client may publish the will. Thread-safe.
+ * Checks the will and the location of a CONNECT. A will is checked like a PUBLISH. Nothing is parsed before the client
+ * is authenticated, and a will's geofence is parsed only if the client may publish the will. Thread-safe.
  */
 final class ConnectChecks {
 

@@ -136,7 +136,7 @@ final class RetainedTable {
         return all.size();
     }
 
-    /** About how much memory they take, with those in flight to Kafka; for any thread. */
+    /** The estimated memory of the retained publications, including writes in flight to Kafka. For any thread. */
     public long bytes() {
         return memory.used();
     }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client earns an allowance with each message. The allowance covers ordinary work, so ordinary clients stay within
  * their quota at any message rate. Work beyond the allowance is paid from a token bucket that all clients of a user
- * share, so that more connections do not get more time. The bucket holds two seconds, and refills by a tenth of a second
- * per second. Without a security file, each client id has its own bucket.
+ * share, so that more connections do not get more time. The bucket holds two seconds, and refills by a tenth of a
+ * second per second. Without a security file, each client id has its own bucket.
  *
  * <p>All times are nanoseconds. Thread-safe.
  */
@@ -84,7 +84,8 @@ public final class CpuQuotas {
         }
 
         /**
-         * Starts to measure work on this thread, unless the quota is exceeded. {@link #stop} must follow a result of true.
+         * Starts to measure work on this thread, unless the quota is exceeded. {@link #stop} must follow a result of
+         * true.
          *
          * @param estimate the most that the work can take; 0 if it is unknown
          */

@@ -275,7 +275,7 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         onFailure(task);
     }
 
-    /** Runs the task on the edge's thread right after each unexpected exception there, before any task that is queued. */
+    /** Runs the task on the edge's thread right after each unexpected exception there, before any queued task. */
     public void onFailure(Runnable task) {
         onFailure.add(task);
     }

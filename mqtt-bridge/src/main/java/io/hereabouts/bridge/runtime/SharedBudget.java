@@ -20,7 +20,7 @@ public final class SharedBudget {
     private final Map<String, Long> byUser = new HashMap<>();
     private long used;
 
-    /** What users hold beyond the largest possible share. It does not reduce what is left for the other users. */
+    /** The total that users hold beyond the largest possible share. This excess does not reduce other users' shares. */
     private long excess;
 
     /** @param limit at least 0, in the unit of all amounts */

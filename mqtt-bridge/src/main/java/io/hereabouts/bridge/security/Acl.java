@@ -106,8 +106,9 @@ public final class Acl {
     }
 
     /**
-     * Whether the client's events may depend on fixes outside the neighborhood's moving stage, if it has one. That needs
-     * a grant that lets the client choose the area, because a grant that names the neighborhood ends at its border.
+     * Whether the client's events may depend on fixes outside the neighborhood's moving stage, if it has one. That
+     * needs a grant that lets the client choose the area, because a grant that names the neighborhood ends at its
+     * border.
      */
     boolean mayTestFixesOutside(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood) {
         return neighborhood.flatMap(NeighborhoodDescriptor::movingStage).isEmpty()

@@ -134,7 +134,8 @@ public final class HttpAuthenticator {
     /**
      * Authenticates a request. Blocks for up to 5 s while a new password is hashed.
      *
-     * @param authorization the header; null makes an anonymous caller, who has what {@code anonymous} grants, if anything
+     * @param authorization the header; null makes an anonymous caller, who has what {@code anonymous} grants, if
+     *     anything
      * @param address the IP address that the request comes from
      * @throws HttpStatusException 401 for wrong credentials, 403 without a role, 429 after too many wrong ones from the
      *     address, 503 if they cannot be checked now
@@ -235,7 +236,7 @@ public final class HttpAuthenticator {
                         .join();
             });
         } catch (HttpStatusException notChecked) {
-            // it was a guess at the verified passwords all the same
+            // The password was already compared with the cached one, so the request counts as a failed guess.
             file.countFailure(address);
             return busy;
         }

@@ -50,8 +50,8 @@ public record Constraint(@Nullable Name id, NeighborhoodId neighborhood, String 
     private static final int CHARACTER_BYTES = 100;
 
     /**
-     * @param value of the kind {@code TOPIC}: the prefix as subscribed, {@code hereabouts/in/<name>}, which for events has
-     *     one more level, an event or {@code +}, unless a {@code #} stands for that level too
+     * @param value of the kind {@code TOPIC}: the prefix as subscribed, {@code hereabouts/in/<name>}, which for events
+     *     has one more level, an event or {@code +}, unless a {@code #} stands for that level too
      * @param kind where deliveries have it
      */
     public record Name(String value, NameKind kind) {}
@@ -146,8 +146,8 @@ public record Constraint(@Nullable Name id, NeighborhoodId neighborhood, String 
     }
 
     /**
-     * Whether it can find out where publishers are, and so needs the grant for geofences. Without one, exits can do that by
-     * a wide hysteresis or a content filter.
+     * Whether it can find out where publishers are, and so needs the grant for geofences. Without one, exits can do
+     * that by a wide hysteresis or a content filter.
      */
     public boolean revealsLocations() {
         return geofence() != null || testsFixesOutside();

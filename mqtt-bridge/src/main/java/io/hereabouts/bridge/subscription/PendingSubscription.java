@@ -41,7 +41,7 @@ final class PendingSubscription {
 
     Interests.@Nullable Waiter waiter;
 
-    /** The bytes that are charged to its user until it is served or refused. */
+    /** The bytes that are charged to the user until the subscription is served or refused. */
     long reservedBytes;
 
     final long deadline;

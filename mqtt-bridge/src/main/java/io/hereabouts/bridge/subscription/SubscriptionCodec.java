@@ -65,7 +65,8 @@ public final class SubscriptionCodec {
     }
 
     /**
-     * Parses a stored subscription. The limits of a SUBSCRIBE apply again, because an earlier release may have stored it.
+     * Parses a stored subscription. The limits of a SUBSCRIBE apply again, because an earlier release may have stored
+     * it.
      *
      * @throws IllegalArgumentException if the subscription is invalid or exceeds a limit
      */

@@ -157,8 +157,9 @@ public final class SubscriptionService {
     }
 
     /**
-     * Gives a subscription another constraint of the same name, as a SUBSCRIBE would; its client may be offline. For the
-     * edge's thread, where the result completes, too. Changes nothing if the subscription is replaced or removed first.
+     * Gives a subscription another constraint of the same name, as a SUBSCRIBE would; its client may be offline. For
+     * the edge's thread, where the result completes, too. Changes nothing if the subscription is replaced or removed
+     * first.
      */
     public CompletableFuture<Verdict> replace(Subscription served, Constraint wanted) {
         CompletableFuture<Verdict> verdict = new CompletableFuture<>();

@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubscriptionTable {
 
-    /** Follows the subscriptions to events, which are not among the table's {@linkplain #forEachCandidate candidates}. */
+    /**
+     * Follows the subscriptions to events, which are not among the table's {@linkplain #forEachCandidate candidates}.
+     */
     public interface DetectionListener {
 
         /** It is new, replaces one with its key, or has another area, which may be none. */
@@ -290,7 +292,7 @@ public final class SubscriptionTable {
         return memory.used();
     }
 
-    /** The same for one client; 0 if it has none. */
+    /** About how much memory one client's subscriptions take; 0 if the client has none. */
     long bytes(String client) {
         return bytesOf.getOrDefault(client, 0L);
     }

@@ -31,7 +31,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Vehicles that go back and forth between two geofences of one subscriber: the worst case, with two events for each fix. */
+/**
+ * Vehicles that go back and forth between two geofences of one subscriber: the worst case, with two events for each
+ * fix.
+ */
 @Command(
         name = "events",
         description = {

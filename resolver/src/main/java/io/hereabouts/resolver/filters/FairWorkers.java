@@ -10,8 +10,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * A thread pool that no single user can occupy. It has one thread more than a user may have tasks in it. A user's further
- * tasks wait outside the pool, so users take turns. Thread-safe.
+ * A thread pool that no single user can occupy. It has one thread more than a user may have tasks in it. A user's
+ * further tasks wait outside the pool, so users take turns. Thread-safe.
  */
 final class FairWorkers implements AutoCloseable {
 

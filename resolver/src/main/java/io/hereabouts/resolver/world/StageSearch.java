@@ -12,8 +12,8 @@ import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 
 /**
- * Finds the entities of one stage. Each candidate is decided as it comes. O(candidates · log references + pairs that are
- * near), plus the size of the categories if what is far from every reference belongs to the stage. For one thread.
+ * Finds the entities of one stage. Each candidate is decided as it comes. O(candidates · log references + pairs that
+ * are near), plus the size of the categories if what is far from every reference belongs to the stage. For one thread.
  */
 final class StageSearch {
 

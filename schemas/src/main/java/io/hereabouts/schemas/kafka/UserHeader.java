@@ -6,8 +6,8 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Kafka header {@code user} in {@code retained} and {@code interests}. It names, in UTF-8, the user whose share of a
- * limit the record counts against. Records from an edge without a security file do not have it. Stateless.
+ * The Kafka header {@code user} in {@code retained} and {@code interests}. It names, in UTF-8, the user whose share of
+ * a limit the record counts against. Records from an edge without a security file do not have it. Stateless.
  */
 public final class UserHeader {
 

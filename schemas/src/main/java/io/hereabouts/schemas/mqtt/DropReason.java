@@ -19,7 +19,7 @@ public enum DropReason {
     PREVENTED("another extension of the broker prevented the delivery"),
     OUTSIDE_GEOFENCE(
             "the client has left the message's geofence while the message waited, or no member of a group is inside"),
-    TOO_COSTLY("the client's geofences and content filters have used up its share of the edge's time"),
+    TOO_COSTLY("the client's geofences and content filters have exceeded its CPU quota"),
     GROUP_GONE("the shared subscription has no member left"),
     NOT_REROUTED(
             "Kafka did not acknowledge a publication that was rerouted to another member of a shared subscription"),

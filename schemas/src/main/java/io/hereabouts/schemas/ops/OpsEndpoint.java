@@ -120,8 +120,8 @@ public final class OpsEndpoint implements AutoCloseable {
     }
 
     /**
-     * The {@code host:port} at which others reach it. For a wildcard, that is the IP address by which this machine reaches
-     * the peer, or else by its default route: the names of containers and pods are not known outside of them.
+     * The {@code host:port} at which others reach it. For a wildcard, that is the IP address by which this machine
+     * reaches the peer, or else by its default route: the names of containers and pods are not known outside of them.
      *
      * @param peer a host in the network of those others
      */

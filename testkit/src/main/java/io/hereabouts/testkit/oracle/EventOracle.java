@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of one subscription, from the whole history of each thing: no index, no stored state. For fixes whose times
- * are within a day of each other. Not thread-safe.
+ * The events of one subscription, from the whole history of each thing: no index, no stored state. For fixes whose
+ * times are within a day of each other. Not thread-safe.
  */
 public final class EventOracle {
 
