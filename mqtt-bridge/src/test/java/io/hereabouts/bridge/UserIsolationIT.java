@@ -221,6 +221,20 @@ class UserIsolationIT {
     }
 
     @Test
+    void shouldKeepAnOfflineSessionIfTheRemovalOfItsUserIsUndone() {
+        client(secured.edge, "offline", "bob").startSession(600).disconnect();
+        await().until(() -> secured.stack.claims("offline").size() == 1);
+
+        // Three reloads take longer than the edge needs to check all sessions.
+        for (int i = 0; i < 3; i++) {
+            reload(file.replace("  bob:", "  robert:"));
+        }
+        reload(file);
+
+        assertThat(client(secured.edge, "offline", "bob").resumeSession(0)).isTrue();
+    }
+
+    @Test
     void shouldPublishADelayedPlainWillThatIsStillGranted() {
         MqttTestClient reader = willReader();
         loseConnection(

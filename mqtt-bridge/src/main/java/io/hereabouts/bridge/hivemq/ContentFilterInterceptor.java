@@ -43,6 +43,7 @@ import java.util.stream.Stream;
 final class ContentFilterInterceptor implements PublishOutboundInterceptor {
 
     private static final long NANOS_PER_MESSAGE = 250_000;
+    private static final long NANOS_PER_BYTE = 500;
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
     private final EdgeRuntime runtime;
@@ -225,7 +226,7 @@ final class ContentFilterInterceptor implements PublishOutboundInterceptor {
                 publish.getPayload().orElse(ByteBuffer.allocate(0)));
         List<Subscription> passed = new ArrayList<>();
         boolean skipped = false;
-        quota.earn(NANOS_PER_MESSAGE);
+        quota.earn(NANOS_PER_MESSAGE + NANOS_PER_BYTE * message.size());
         for (Subscription each : matching) {
             ContentFilter filter = each.constraint().contentFilter();
             if (filter == null) {

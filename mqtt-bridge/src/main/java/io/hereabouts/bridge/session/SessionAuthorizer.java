@@ -10,7 +10,9 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.schemas.avro.StoredAdmission;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +28,17 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     /** 100,000 sessions are checked in 20 s, in steps that do not hold up deliveries. */
     private static final int CHECKS_PER_TICK = 500;
 
+    /** An operator who undoes a mistake in the file within so many reload intervals loses no queued messages. */
+    private static final int GRACE_RELOADS = 60;
+
     private final EdgeRuntime runtime;
     private final Security security;
     private final SessionTable table;
     private final SubscriptionTable subscriptions;
     private final Set<String> unchecked = new LinkedHashSet<>();
+
+    /** By client id, when the session was first found to have another ACL, in milliseconds since 1970. */
+    private final Map<String, Long> outdatedSince = new HashMap<>();
 
     public SessionAuthorizer(
             EdgeRuntime runtime, Security security, SessionTable table, SubscriptionTable subscriptions) {
@@ -78,6 +86,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
 
     @Override
     public void removed(String client) {
+        outdatedSince.remove(client);
         table.restrictInspection(client, null);
     }
 
@@ -104,8 +113,8 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         Admission admission = Admission.of(client, stored);
         String reason;
         if (!access.hasSameAcl(admission, stored.getAclDigest())) {
-            if (table.isConnected(client)) {
-                // the authenticator is about to disconnect the client, with a more exact reason code
+            // The authenticator disconnects a connected client at once, with a more exact reason code.
+            if (table.isConnected(client) || isInGracePeriod(client)) {
                 checkLater(client);
                 return;
             }
@@ -113,11 +122,19 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         } else if (!subscriptions.ofClient(client).stream().allMatch(each -> access.mayJoinGroup(admission, each))) {
             reason = "a share name of the client's subscriptions is now reserved for others";
         } else {
+            outdatedSince.remove(client);
             return;
         }
         if (sessions.revoke(client, reason)) {
             runtime.metrics().session("revoked");
             security.audit().denied("session", client, stored.getUser(), "", "revoked", reason);
         }
+    }
+
+    private boolean isInGracePeriod(String client) {
+        long reloadMillis =
+                runtime.config().mqtt().security().orElseThrow().reload().toMillis();
+        return runtime.now() - outdatedSince.computeIfAbsent(client, first -> runtime.now())
+                < GRACE_RELOADS * reloadMillis;
     }
 }

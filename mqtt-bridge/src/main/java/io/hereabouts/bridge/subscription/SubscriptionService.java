@@ -271,6 +271,7 @@ public final class SubscriptionService {
                                 || names.contains(s.name().orElse("")))
                         .map(Subscription::key)
                         .toList()))
-                .thenComposeAsync(removed -> sessions.store(client).thenApply(stored -> removed), runtime.loop());
+                .thenCompose(removed ->
+                        runtime.loop().compose(() -> sessions.store(client).thenApply(stored -> removed)));
     }
 }
