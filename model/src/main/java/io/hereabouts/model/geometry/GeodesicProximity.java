@@ -91,14 +91,16 @@ public final class GeodesicProximity {
         FarDisk far = null;
         for (Object candidate : candidates) {
             Segment mine = (Segment) candidate;
-            if ((far != null && far.contains(mine)) || !mayBeWithin(other, mine, metres, budget)) {
+            if (far != null && far.contains(mine)) {
                 continue;
             }
-            if (candidates.size() > FEW) {
+            if (candidates.size() > FEW && FEW * (other.length() + mine.length()) < metres) {
                 double excess = betweenMiddles(other, mine, budget) - other.length() / 2 - metres;
                 far = new FarDisk(mine.middleLon(), mine.middleLat(), excess / MAX_METRES_PER_DEGREE);
             }
-            if ((far == null || !far.contains(mine)) && isWithin(other, mine, metres, budget)) {
+            if ((far == null || !far.contains(mine))
+                    && mayBeWithin(other, mine, metres, budget)
+                    && isWithin(other, mine, metres, budget)) {
                 return true;
             }
         }

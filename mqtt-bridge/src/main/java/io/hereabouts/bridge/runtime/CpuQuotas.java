@@ -22,6 +22,9 @@ public final class CpuQuotas {
     /** A client starts with this much allowance and can save no more. It pays for building an index, for example. */
     private static final long MAX_SAVED = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** Lets an ordinary client survive slow moments while another client has emptied the bucket of their user. */
+    private static final long MAX_OVERDRAFT = TimeUnit.MILLISECONDS.toNanos(20);
+
     private static final long MAX_CACHE_BYTES = 16L << 20;
     private static final int BUCKET_BYTES = 150;
 
@@ -66,8 +69,8 @@ public final class CpuQuotas {
         private long allowance = MAX_SAVED;
         private long startedAt;
 
-        /** Whether the last work exceeded the allowance when the user's bucket was already empty. */
-        private boolean overdrawn;
+        /** The time beyond the allowance that this client has used since the user's bucket became empty. */
+        private long overdraft;
 
         private Quota(Bucket bucket) {
             this.bucket = bucket;
@@ -75,7 +78,9 @@ public final class CpuQuotas {
 
         /** Adds the client's allowance for one message. */
         public void earn(long nanos) {
-            allowance = Math.min(MAX_SAVED, allowance) + nanos;
+            long repaid = Math.min(overdraft, allowance);
+            overdraft -= repaid;
+            allowance = Math.min(MAX_SAVED, allowance - repaid) + nanos;
         }
 
         /** Adds time to the user's bucket, unless another client of that user has done so for the same message. */
@@ -90,7 +95,7 @@ public final class CpuQuotas {
          * @param estimate the most that the work can take; 0 if it is unknown
          */
         public boolean tryStart(long estimate) {
-            if ((overdrawn || estimate > allowance) && !bucket.take(0)) {
+            if (overdraft + estimate > allowance + MAX_OVERDRAFT && !bucket.take(0)) {
                 return false;
             }
             startedAt = cpuClock.getAsLong();
@@ -100,8 +105,10 @@ public final class CpuQuotas {
         /** Charges the CPU time since {@link #tryStart}. */
         public void stop() {
             allowance -= cpuClock.getAsLong() - startedAt;
-            overdrawn = allowance < 0 && !bucket.take(-allowance);
-            allowance = Math.max(0, allowance);
+            if (allowance < 0) {
+                overdraft = bucket.take(-allowance) ? 0 : overdraft - allowance;
+                allowance = 0;
+            }
         }
     }
 

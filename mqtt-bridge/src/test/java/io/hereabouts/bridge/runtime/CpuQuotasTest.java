@@ -53,7 +53,7 @@ class CpuQuotasTest {
         CpuQuotas.Quota ordinary = quotas.open("ordinary", "fleet");
 
         for (int i = 0; i < 10_000; i++) {
-            assertThat(work(ordinary, 40_000)).isTrue();
+            assertThat(work(ordinary, i % 2_000 == 0 ? 15_000_000 : 40_000)).isTrue();
         }
     }
 
