@@ -7,9 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.testkit.mqtt.Ack;
@@ -18,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Small packets that ask for much work. After each of them, other clients connect, subscribe and receive. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -173,6 +180,34 @@ class UnboundedWorkIT {
         }
         try (MqttTestClient again = secured.client("costly", "root", "secret")) {
             assertThat(again.resumeSession(0)).as("Session Present").isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1001, 0, 0", "1000, 21, 1", "1000, 1, 60000"})
+    void shouldDisconnectForTooManyTopicFiltersInOnePacket(int filters, int properties, int length) {
+        List<MqttTopicFilter> topicFilters = IntStream.range(0, filters)
+                .mapToObj(i -> MqttTopicFilter.of("t/" + i))
+                .toList();
+        var ids = Mqtt5UserProperties.of(
+                Collections.nCopies(properties, Mqtt5UserProperty.of("geofence-id", "x".repeat(length))));
+        var subscriptions = topicFilters.stream()
+                .map(each -> Mqtt5Subscription.builder().topicFilter(each).build());
+        try (MqttTestClient first = secured.connected("first", "works");
+                MqttTestClient second = secured.connected("second", "works")) {
+            var unusedUnsuback = first.async()
+                    .unsubscribeWith()
+                    .addTopicFilters(topicFilters)
+                    .userProperties(ids)
+                    .send();
+            var unusedSuback = second.async()
+                    .subscribeWith()
+                    .addSubscriptions(subscriptions)
+                    .userProperties(ids)
+                    .send();
+
+            assertThat(first.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x97);
+            assertThat(second.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x97);
         }
     }
 

@@ -12,6 +12,7 @@ final class DropLog {
     private static final long INTERVAL_MILLIS = 60_000;
     private static final long MAX_BYTES = 2L << 20;
     private static final int ENTRY_BYTES = 120;
+    private static final int MAX_LOGGED_CHARACTERS = 200;
 
     private final LruCache<String, Long> loggedAt =
             new LruCache<>(MAX_BYTES, (receiver, at) -> ENTRY_BYTES + 2 * receiver.length());
@@ -21,7 +22,11 @@ final class DropLog {
         Long last = loggedAt.get(receiver);
         if (last == null || now - last >= INTERVAL_MILLIS) {
             loggedAt.put(receiver, now);
-            LOG.warn("Dropping messages for {} as {}: {}", receiver, reason.tag(), cause);
+            LOG.warn(
+                    "Dropping messages for {} as {}: {}",
+                    receiver.substring(0, Math.min(receiver.length(), MAX_LOGGED_CHARACTERS)),
+                    reason.tag(),
+                    cause);
         }
     }
 }

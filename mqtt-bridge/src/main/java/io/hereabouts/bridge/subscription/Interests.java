@@ -11,6 +11,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,10 @@ final class Interests {
         long pauseMillis;
         boolean refused;
 
+        /** The user whose window has the request; null if the request is in no window. */
+        @Nullable
+        String user;
+
         /** By generation, the positions at which its resolver has written the interest. */
         final Map<Integer, List<Position>> answers = new HashMap<>();
 
@@ -66,8 +72,16 @@ final class Interests {
     private final Map<Interest, State> states = new HashMap<>();
     private final Map<Long, Interest> requested = new LinkedHashMap<>();
     private final Map<Long, Group> groups = new HashMap<>();
+    private final RequestWindows windows = new RequestWindows();
+
+    /** The requests that have moved up into a window, and are not sent yet. */
+    private final List<Interest> admitted = new ArrayList<>();
+
     private List<Integer> generations;
     private long lastRequestId;
+
+    /** The time of the last tick or request, for the methods that are not told the time. */
+    private long lastTime;
 
     /** @param firstRequestId request ids grow from here; it must not repeat those of an earlier run */
     Interests(
@@ -101,8 +115,33 @@ final class Interests {
         if (waiter != null) {
             state.waiters.add(waiter);
         }
-        if (state.holders == 1) {
-            send(interest, state, now);
+        lastTime = now;
+        String user = waiter == null ? null : waiter.user();
+        // An unsent request moves to this holder's window, so that it does not wait behind another user's requests.
+        if (state.holders == 1 || (state.requestId == 0 && !Objects.equals(user, state.user))) {
+            leaveWindow(interest, state);
+            state.user = user;
+            if (user == null || windows.add(user, interest)) {
+                send(interest, state, now);
+            }
+        }
+    }
+
+    /** Runs later than {@link #leaveWindow}, so that a client's waiting requests are not sent while it is removed. */
+    private void sendAdmitted() {
+        for (Interest interest : admitted) {
+            State state = states.get(interest);
+            if (state != null && state.requestId == 0) {
+                send(interest, state, lastTime);
+            }
+        }
+        admitted.clear();
+    }
+
+    private void leaveWindow(Interest interest, State state) {
+        if (state.user != null) {
+            windows.remove(state.user, interest).ifPresent(admitted::add);
+            state.user = null;
         }
     }
 
@@ -130,6 +169,7 @@ final class Interests {
             }
             requested.remove(state.requestId);
             requests.withdraw(interest);
+            leaveWindow(interest, state);
         }
     }
 
@@ -183,6 +223,7 @@ final class Interests {
         }
         state.refused = reasonCode != ReasonCode.SUCCESS;
         if (state.refused) {
+            leaveWindow(Objects.requireNonNull(interest), state);
             List<Waiter> waiters = List.copyOf(state.waiters);
             state.waiters.clear();
             waiters.forEach(w -> w.refused(reasonCode, reason));
@@ -200,6 +241,7 @@ final class Interests {
                 activateIfApplied(entry.getKey(), state);
             }
         }
+        sendAdmitted();
     }
 
     /**
@@ -207,6 +249,8 @@ final class Interests {
      * backoff: a resolver that is slow or unavailable would otherwise have more to catch up with the longer it takes.
      */
     void tick(long now) {
+        lastTime = now;
+        sendAdmitted();
         for (Interest interest : List.copyOf(requested.values())) {
             State state = states.get(interest);
             if (state == null) {
@@ -295,8 +339,7 @@ final class Interests {
             requested.put(state.requestId, interest);
         }
         state.sentAt = now;
-        String user = state.waiters.isEmpty() ? null : state.waiters.get(0).user();
-        requests.request(interest, state.descriptor, state.requestId, user);
+        requests.request(interest, state.descriptor, state.requestId, state.user);
     }
 
     private void activateIfApplied(long requestId, State state) {
@@ -308,7 +351,7 @@ final class Interests {
         if (!isActive(state)) {
             return;
         }
-        requested.remove(requestId);
+        Optional.ofNullable(requested.remove(requestId)).ifPresent(interest -> leaveWindow(interest, state));
         List<Waiter> waiters = List.copyOf(state.waiters);
         state.waiters.clear();
         waiters.forEach(Waiter::active);

@@ -23,6 +23,10 @@ public record Subscription(
 
     private static final int LEVEL_BYTES = 100;
 
+    // Kafka and the routers keep a topic filter once for each partition, so an unusually long one counts many times.
+    private static final int LONG_FILTER = 256;
+    private static final int LONG_FILTER_WEIGHT = 100;
+
     /**
      * @param qos granted, 0 to 2
      * @param retainHandling 0 to 2
@@ -162,9 +166,10 @@ public record Subscription(
 
     /** An estimate of the subscription's memory in bytes. Each level of a topic filter is a node in a topic tree. */
     long bytes() {
+        int characters = topicFilter.value().length() + share.value().length();
         return (long) LEVEL_BYTES * topicFilter.levels()
-                + topicFilter.value().length()
-                + share.value().length()
+                + characters
+                + (long) LONG_FILTER_WEIGHT * Math.max(0, characters - LONG_FILTER)
                 + name().orElse("").length()
                 + constraint.descriptor().length()
                 + constraint.bytes();

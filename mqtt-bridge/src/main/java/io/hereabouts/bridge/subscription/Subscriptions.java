@@ -39,7 +39,7 @@ public final class Subscriptions {
 
     /** Where interests go; they must arrive in order, and are retried by the receiver until they have. */
     public interface Requests {
-        /** @param user the user of a SUBSCRIBE that waits for the interest; null if there is none */
+        /** @param user the user whose SUBSCRIBE has caused the request; null if there is none */
         void request(Interest interest, String descriptor, long requestId, @Nullable String user);
 
         void withdraw(Interest interest);

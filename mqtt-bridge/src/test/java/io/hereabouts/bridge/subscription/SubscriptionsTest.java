@@ -426,4 +426,21 @@ class SubscriptionsTest {
 
         assertThat(log).last().asString().startsWith("refused greedy 97");
     }
+
+    @Test
+    void shouldRequestAnotherUsersInterestAheadOfOneUsersBacklog() {
+        sessions.setUser("greedy", "greedy");
+        sessions.setUser("other", "other");
+        IntStream.range(0, 1_000).forEach(i -> begin(plain("greedy", "t/" + i), 0));
+        assertThat(subscriptions.waitingInterests()).isEqualTo(RequestWindows.MAX_IN_FLIGHT);
+
+        begin(plain("other", "t/999"), 0);
+        assertThat(subscriptions.waitingInterests()).isEqualTo(RequestWindows.MAX_IN_FLIGHT + 1);
+
+        for (long requestId = 0; requestId < 2_000; requestId++) {
+            subscriptions.resolved(requestId, 1, ReasonCode.SUCCESS, "", Map.of());
+            subscriptions.appliedMoved();
+        }
+        assertThat(log).filteredOn(line -> line.startsWith("ready")).hasSize(1_001);
+    }
 }

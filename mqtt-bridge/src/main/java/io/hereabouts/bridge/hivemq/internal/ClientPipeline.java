@@ -88,6 +88,10 @@ public final class ClientPipeline {
             pipeline.addBefore(ChannelHandlerNames.MQTT_MESSAGE_BARRIER, "hereabouts-connection", connection)
                     .addBefore(
                             ChannelHandlerNames.INTERCEPTOR_HANDLER, "hereabouts-disconnect", connection.disconnects())
+                    .addBefore(
+                            ChannelHandlerNames.INTERCEPTOR_HANDLER,
+                            "hereabouts-subscribe-size",
+                            new SubscribeSizeHandler(reason -> disconnect(ReasonCode.QUOTA_EXCEEDED, reason)))
                     .addAfter(ChannelHandlerNames.INTERCEPTOR_HANDLER, "hereabouts-deliveries", deliveries)
                     .addAfter("hereabouts-deliveries", "hereabouts-qos-2", new Qos2Handler())
                     .addAfter("hereabouts-qos-2", "hereabouts-publishes", publishes)

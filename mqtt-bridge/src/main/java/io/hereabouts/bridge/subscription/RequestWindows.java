@@ -1,0 +1,51 @@
+package io.hereabouts.bridge.subscription;
+
+import io.hereabouts.model.interest.Interest;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Flow control for the interests that an edge requests. Resolvers and routers work through requests in order, so a user
+ * with thousands of new topic filters would delay everybody's SUBACK. Each user therefore has a window of requests in
+ * flight, and the user's further requests wait at the edge. Owned by one thread.
+ */
+final class RequestWindows {
+
+    static final int MAX_IN_FLIGHT = 200;
+
+    private static final class Window {
+        final Set<Interest> inFlight = new HashSet<>();
+        final Set<Interest> waiting = new LinkedHashSet<>();
+    }
+
+    private final Map<String, Window> byUser = new HashMap<>();
+
+    /** Adds a request. Returns true if it may be sent now; otherwise a later {@link #remove} returns it. */
+    boolean add(String user, Interest interest) {
+        Window window = byUser.computeIfAbsent(user, absent -> new Window());
+        boolean fits = window.inFlight.size() < MAX_IN_FLIGHT;
+        (fits ? window.inFlight : window.waiting).add(interest);
+        return fits;
+    }
+
+    /** Removes a request that was answered or withdrawn, if it is here. Returns the request to send in its place. */
+    Optional<Interest> remove(String user, Interest interest) {
+        Window window = byUser.get(user);
+        if (window == null || window.waiting.remove(interest) || !window.inFlight.remove(interest)) {
+            return Optional.empty();
+        }
+        Optional<Interest> next = window.waiting.stream().findFirst();
+        next.ifPresent(first -> {
+            window.waiting.remove(first);
+            window.inFlight.add(first);
+        });
+        if (window.inFlight.isEmpty()) {
+            byUser.remove(user);
+        }
+        return next;
+    }
+}
