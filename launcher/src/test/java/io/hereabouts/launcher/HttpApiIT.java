@@ -146,7 +146,8 @@ class HttpApiIT {
         }
         writer.expect(413, "PUT", "entities/bad", " ".repeat((2 << 20) + 1));
         reader.expect(400, "GET", "tiles/1/2/0", "");
-        reader.expect(400, "POST", "live", "{'topicFilter':'open/#','properties':{'geofence':'x'}}");
+        reader.expect(400, "POST", "live", "{'topicFilter':'open/#','properties':{'content-filter':'x'}}");
+        reader.expect(403, "POST", "live", "{'topicFilter':'open/#','properties':{'geofence':'x'}}");
         assertThat(reader.expect(422, "POST", "resolve", "{'stages':[{'references':['x'],'categories':['gate']}]}")
                         .path("path")
                         .asText())
