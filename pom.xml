@@ -472,6 +472,7 @@
       <id>full</id>
       <properties>
         <it.excluded.tags>docker</it.excluded.tags>
+        <it.timeout.seconds>3600</it.timeout.seconds>
         <test.jvm.tuning/>
         <it.jvm.tuning/>
       </properties>
