@@ -9,7 +9,7 @@
   </parent>
   <artifactId>hereabouts-mqtt-bridge</artifactId>
   <name>Hereabouts: mqtt-bridge</name>
-  <description>HiveMQ CE extension: MQTT 5 to Kafka and back</description>
+  <description>The edge: an MQTT 5 broker on Kafka</description>
 
   <properties>
     <!-- most tests stop a HiveMQ, which waits seconds for Netty -->
@@ -44,13 +44,6 @@
     <dependency>
       <groupId>dev.cel</groupId>
       <artifactId>cel</artifactId>
-      <exclusions>
-        <!-- must be HiveMQ's own, as Netty -->
-        <exclusion>
-          <groupId>com.google.guava</groupId>
-          <artifactId>guava</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.google.re2j</groupId>
@@ -63,18 +56,11 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-haproxy</artifactId>
-      <exclusions>
-        <!-- the rest of Netty must be HiveMQ's own: a copy in the extension's jar would hide it -->
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.hivemq</groupId>
       <artifactId>hivemq-community-edition-embedded</artifactId>
-      <!-- by the launcher, or by the HiveMQ that the extension is installed in -->
+      <!-- by the launcher; HiveMQ declares Netty and Guava, which the handlers need, for run time only -->
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -108,118 +94,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <profile>
-      <!-- The extension for a standalone HiveMQ. -->
-      <id>extension</id>
-      <activation>
-        <property><name>!quick</name></property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- HiveMQ gives each jar of an extension a class loader of its own: there must be one jar -->
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-shade-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>package</phase>
-                <goals>
-                  <goal>shade</goal>
-                </goals>
-                <configuration>
-                  <outputFile>${project.build.directory}/extension/hereabouts.jar</outputFile>
-                  <createDependencyReducedPom>false</createDependencyReducedPom>
-                  <artifactSet>
-                    <excludes>
-                      <!-- HiveMQ's own is used -->
-                      <exclude>org.slf4j:*</exclude>
-                    </excludes>
-                  </artifactSet>
-                  <filters>
-                    <filter>
-                      <artifact>*:*</artifact>
-                      <excludes>
-                        <exclude>META-INF/*.SF</exclude>
-                        <exclude>META-INF/*.DSA</exclude>
-                        <exclude>META-INF/*.RSA</exclude>
-                        <exclude>META-INF/maven/**</exclude>
-                        <exclude>META-INF/versions/**</exclude>
-                        <exclude>module-info.class</exclude>
-                      </excludes>
-                    </filter>
-                  </filters>
-                  <transformers>
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                      <addHeader>false</addHeader>
-                    </transformer>
-                    <!-- not in the module's own jar: an embedded HiveMQ would find it beside every other extension's -->
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                      <resource>META-INF/services/com.hivemq.extension.sdk.api.ExtensionMain</resource>
-                      <file>src/main/extension/com.hivemq.extension.sdk.api.ExtensionMain</file>
-                    </transformer>
-                  </transformers>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-jar-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>agent</id>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-                <configuration>
-                  <classifier>agent</classifier>
-                  <includes>
-                    <include>**/StorageLayout.class</include>
-                  </includes>
-                  <archive>
-                    <manifestEntries>
-                      <Premain-Class>io.hereabouts.bridge.hivemq.internal.StorageLayout</Premain-Class>
-                    </manifestEntries>
-                  </archive>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>single</goal>
-                </goals>
-                <phase>package</phase>
-                <configuration>
-                  <finalName>hereabouts-hivemq-extension</finalName>
-                  <appendAssemblyId>false</appendAssemblyId>
-                  <attach>false</attach>
-                  <descriptors>
-                    <descriptor>src/main/assembly/extension.xml</descriptor>
-                  </descriptors>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>release</id>
-      <build>
-        <plugins>
-          <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
-          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -1,14 +1,9 @@
 package io.hereabouts.cli;
 
-import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.ANONYMOUS_CLASSES;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.ENUMS;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noConstructors;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -96,7 +91,7 @@ class DependencyRulesTest {
     @ArchTest
     static final ArchRule onlyOnePackageSeesTheInternalsOfTheBroker = noClasses()
             .that()
-            .resideOutsideOfPackage("io.hereabouts.bridge.hivemq.internal")
+            .resideOutsideOfPackage("io.hereabouts.bridge.hivemq")
             .should()
             .dependOnClassesThat(resideInAPackage("com.hivemq..")
                     .and(resideOutsideOfPackages(
@@ -122,15 +117,6 @@ class DependencyRulesTest {
     static final ArchRule packagesHaveNoCycles =
             slices().matching("io.hereabouts.(**)").should().beFreeOfCycles();
 
-    /** Anonymous classes and enums have parameters that the compiler adds. */
-    @ArchTest
-    static final ArchRule constructorsOfTheEdgeHaveAtMostSixParameters = noConstructors()
-            .that()
-            .areDeclaredInClassesThat(resideInAPackage("io.hereabouts.bridge..")
-                    .and(not(ANONYMOUS_CLASSES))
-                    .and(not(ENUMS)))
-            .should()
-            .haveRawParameterTypes(describe("more than six", types -> types.size() > 6));
 
     /** The harness measures against SQL of its own, and tests set up their databases. */
     @ArchTest

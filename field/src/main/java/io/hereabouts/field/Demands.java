@@ -1,7 +1,7 @@
 package io.hereabouts.field;
 
-import io.hereabouts.bridge.subscription.HiddenTopics;
-import io.hereabouts.bridge.subscription.PendingFilter;
+import io.hereabouts.bridge.subscription.SystemTopics;
+import io.hereabouts.bridge.subscription.Verdict;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import java.time.Duration;
@@ -34,7 +34,7 @@ final class Demands {
     private final InstantSource clock;
     private final Map<Demand, Integer> own = new LinkedHashMap<>();
     private final Map<String, OfPeer> ofPeers = new HashMap<>();
-    private final Map<Demand, List<CompletableFuture<PendingFilter.Verdict>>> awaited = new HashMap<>();
+    private final Map<Demand, List<CompletableFuture<Verdict>>> awaited = new HashMap<>();
     private long ownChanges;
     private long changes;
 
@@ -42,7 +42,7 @@ final class Demands {
     Demands(JournalThread thread, InstantSource clock, List<NeighborhoodDescriptor> inAdvance) {
         this.thread = thread;
         this.clock = clock;
-        inAdvance.forEach(each -> own.put(new Demand(HiddenTopics.ACCESS, each.id(), each.canonicalText()), 1));
+        inAdvance.forEach(each -> own.put(new Demand(SystemTopics.ACCESS, each.id(), each.canonicalText()), 1));
     }
 
     /** For the edge's thread; a demand that is added twice has to be removed twice. */
@@ -65,18 +65,18 @@ final class Demands {
     }
 
     /** For the edge's thread. Completes with the uplink's answer; as granted if there is none to wait for. */
-    CompletableFuture<PendingFilter.Verdict> subscribed(Demand demand) {
-        CompletableFuture<PendingFilter.Verdict> answer = new CompletableFuture<>();
+    CompletableFuture<Verdict> subscribed(Demand demand) {
+        CompletableFuture<Verdict> answer = new CompletableFuture<>();
         thread.execute(
                 () -> awaited.computeIfAbsent(demand, none -> new ArrayList<>()).add(answer));
         return answer;
     }
 
     /** @param answers the uplink's answer to a demand of this edge; null while it is awaited */
-    void answer(Function<Demand, PendingFilter.@Nullable Verdict> answers) {
+    void answer(Function<Demand, @Nullable Verdict> answers) {
         awaited.entrySet().removeIf(each -> {
-            PendingFilter.Verdict verdict =
-                    own.containsKey(each.getKey()) ? answers.apply(each.getKey()) : PendingFilter.Verdict.GRANTED;
+            Verdict verdict =
+                    own.containsKey(each.getKey()) ? answers.apply(each.getKey()) : Verdict.GRANTED;
             if (verdict != null) {
                 each.getValue().forEach(waiter -> waiter.complete(verdict));
             }

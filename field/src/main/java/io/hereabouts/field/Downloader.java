@@ -1,35 +1,27 @@
 package io.hereabouts.field;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.subscription.PendingFilter;
+import io.hereabouts.bridge.subscription.Verdict;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.overlay.Codec;
 import io.hereabouts.overlay.Filter;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.Members;
-import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
-import io.hereabouts.schemas.avro.UserProperty;
-import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.avro.specific.SpecificRecord;
@@ -65,7 +57,7 @@ final class Downloader {
     private final Set<Demand> inSession = new LinkedHashSet<>();
 
     /** What was asked for on this connection, with its answer once there is one. */
-    private final Map<Demand, PendingFilter.@Nullable Verdict> asked = new HashMap<>();
+    private final Map<Demand, @Nullable Verdict> asked = new HashMap<>();
 
     private final Deque<Mqtt5Publish> unstored = new ArrayDeque<>();
     private long changes = -1;
@@ -145,12 +137,12 @@ final class Downloader {
         } catch (IllegalArgumentException e) {
             answered(
                     demand,
-                    new PendingFilter.Verdict(
+                    new Verdict(
                             ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, String.valueOf(e.getMessage())));
         }
     }
 
-    private void answered(Demand demand, PendingFilter.Verdict verdict) {
+    private void answered(Demand demand, Verdict verdict) {
         asked.replace(demand, verdict);
         if (verdict.code() != ReasonCode.SUCCESS && !refusedBefore.contains(demand)) {
             LOG.warn(
@@ -207,9 +199,7 @@ final class Downloader {
             return false;
         }
         try {
-            SpecificRecord record = publish.getTopic().toString().equals(UplinkProtocol.TOPIC)
-                    ? Framing.decode(publish.getPayloadAsBytes())
-                    : plain(publish);
+            SpecificRecord record = Framing.decode(publish.getPayloadAsBytes());
             if (record instanceof Members members) {
                 edge.members.put(members, neighborhoods());
             } else if (!(record instanceof RelayedPublication relayed)) {
@@ -227,40 +217,4 @@ final class Downloader {
         return true;
     }
 
-    /** A message that has not passed Kafka, from a client of the uplink itself. It has no id yet. */
-    private RelayedPublication plain(Mqtt5Publish publish) {
-        String topic = publish.getTopic().toString();
-        Publication publication = new Publication(
-                topic,
-                null,
-                null,
-                UUID.randomUUID().toString().replace("-", ""),
-                "",
-                "",
-                publish.getQos().getCode(),
-                publish.isRetain(),
-                edge.runtime.now(),
-                null,
-                publish.getPayloadFormatIndicator()
-                        .map(Mqtt5PayloadFormatIndicator::getCode)
-                        .orElse(null),
-                publish.getContentType().map(Object::toString).orElse(null),
-                publish.getResponseTopic().map(Object::toString).orElse(null),
-                publish.getCorrelationData().orElse(null),
-                publish.getUserProperties().asList().stream()
-                        .map(each -> new UserProperty(
-                                each.getName().toString(), each.getValue().toString()))
-                        .toList(),
-                ByteBuffer.wrap(publish.getPayloadAsBytes()));
-        OptionalLong seconds = publish.getMessageExpiryInterval();
-        return new RelayedPublication(
-                0L,
-                0L,
-                Keys.withoutEntity(topic),
-                seconds.isPresent() ? seconds.getAsLong() * 1_000 : null,
-                List.of(),
-                false,
-                "",
-                ByteBuffer.wrap(Framing.encode(publication)));
-    }
 }

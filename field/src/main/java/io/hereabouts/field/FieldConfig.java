@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.hivemq.client.mqtt.MqttClientSslConfig;
 import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuth;
 import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuthBuilder;
-import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
@@ -133,12 +132,8 @@ public record FieldConfig(
                 settings.edge().locateEntities().isEmpty(),
                 "edge.locate-entities needs the world model, which a field edge does not have");
         // Kafka is never contacted, and no session of another edge adopted
-        EdgeConfig.Builder edge = EdgeConfig.builder(id, settings, KafkaConnection.to("unused:0"))
-                .adoptAfter(ChronoUnit.MILLENNIA.getDuration());
-        return (settings.bridge().topics().isPresent()
-                        ? edge.sessions(EdgeConfig.sessions(settings))
-                        : edge.bridge(BridgedTopics.of(List.of("#"))))
-                .build();
+        return EdgeConfig.builder(id, settings, KafkaConnection.to("unused:0"))
+                .adoptAfter(ChronoUnit.MILLENNIA.getDuration()).build();
     }
 
     private static UplinkConfig uplink(StackSettings.Field field) throws InvalidSettingsException {

@@ -1,5 +1,6 @@
 package io.hereabouts.field;
 
+import io.hereabouts.bridge.Broker;
 import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.FanOut;
@@ -7,11 +8,7 @@ import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.devices.Devices;
-import io.hereabouts.bridge.devices.NamedSubscriptions;
-import io.hereabouts.bridge.diagnostics.ClientReports;
-import io.hereabouts.bridge.hivemq.HiveMqBroker;
-import io.hereabouts.bridge.hivemq.Interceptors;
-import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
+import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.CpuQuotas;
@@ -20,11 +17,7 @@ import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.bridge.session.SessionAuthorizer;
-import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
-import io.hereabouts.bridge.subscription.SubscriptionService;
-import io.hereabouts.bridge.will.WillWriter;
 import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.ops.OpsEndpoint;
 import io.hereabouts.schemas.ops.Shares;
@@ -56,7 +49,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private final Gateways gateways;
     private final Uplink uplink;
     private final Optional<GroupMember> group;
-    private final HiveMqBroker broker;
+    private final EmbeddedBroker hivemq;
     private final EdgeRoutes routes;
 
     private volatile FieldStatus lastStatus;
@@ -75,10 +68,9 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         this.parts = new Downloader.Shared(runtime, thread, store, journal, members, demands);
         this.gateways = new Gateways(runtime, journal, store);
         this.uplink = new Uplink(config, parts, gateways, metrics);
-        this.broker = new HiveMqBroker(runtime);
         var table = new SessionTable(
                 new ClientLocations(config.edge().publish().locations().maxAge()));
-        var router = new LocalRouter(runtime, table, broker::sendStatus, members, demands, gateways::isAnyOnline);
+        var router = new LocalRouter(runtime, table, members, demands, gateways::isAnyOnline);
         var subscriptions = router.subscriptions;
         var stored = new JournalSessions(runtime, thread, store);
         var log = new JournalLog(runtime, thread, store, router);
@@ -103,32 +95,14 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         space.check();
         this.lastStatus = status(Optional.empty());
         this.group = config.group().map(settings -> new GroupMember(settings, parts, metrics));
-        var named = new NamedSubscriptions(runtime, devices, security, subscriptions.table());
-        var authorizer = new SessionAuthorizer(runtime, security, table, subscriptions.table());
-        var features = new Sessions.Features(
-                table,
-                subscriptions,
-                dispatcher,
-                shared,
-                new WillWriter(runtime, publishing, security::mayPublishWill),
-                List.of(authorizer, router.statuses, named));
-        var sessions = new Sessions(runtime, stored, features, broker, space::hasFailed, /* isNew= */ false);
-        var subscribing = new SubscriptionService(
-                runtime,
-                () -> false,
-                subscriptions,
-                sessions.storage(),
-                List.of(router.statuses, retained, named, authorizer));
-        named.follow(subscribing);
-        authorizer.follow(sessions);
+        var broker = new Broker(runtime, devices, security, publishing, table, subscriptions, dispatcher, shared, retained, stored, space::hasFailed);
+        router.addStatusListener(broker.statuses());
         group.ifPresent(member -> {
-            var roaming = new Roaming(parts, member, sessions.transfer(), () -> dispatcher
-                    .position()
-                    .offset());
-            runtime.beforeClients(() -> thread.execute(() -> {
+            var roaming = new Roaming(parts, member, broker.sessions().transfer(), () -> dispatcher.position().offset());
+            thread.execute(() -> {
                 member.start();
                 runtime.loop().execute(roaming::start);
-            }));
+            });
         });
         runtime.afterStart(() -> thread.execute(() -> start(log, dispatcher, retained)));
         runtime.own(() -> CompletableFuture.runAsync(uplink::stop, thread).join());
@@ -138,13 +112,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         });
         runtime.watch(space);
         FieldMetrics.gauges(runtime, () -> lastStatus);
-        var publishers = new Interceptors.ForPublishers(publishing, devices);
-        var subscribers =
-                new Interceptors.ForSubscribers(subscribing, named, router.statuses, outboxes, Optional.empty());
-        EmbeddedBroker.launch(runtime, new Interceptors(runtime, broker, security, sessions, publishers, subscribers));
-        runtime.start();
-        var clients = new ClientReports(runtime.loop(), sessions.directory(), subscriptions, outboxes, devices);
-        this.routes = new EdgeRoutes(runtime, security, sessions, clients, Optional.empty());
+        this.routes = broker.routes(Optional.empty());
+        this.hivemq = broker.start(Optional.empty());
     }
 
     private void start(JournalLog log, DeliveryDispatcher dispatcher, RetainedMessages retained) {
@@ -181,11 +150,11 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     /** The port of the broker's first listener. */
     public int port() {
-        return broker.listener().getPort();
+        return hivemq.port();
     }
 
     public Map<MqttListener, Integer> ports() {
-        return broker.ports();
+        return hivemq.ports();
     }
 
     /** Serves its {@link #status} and the {@link EdgeRoutes} there. */

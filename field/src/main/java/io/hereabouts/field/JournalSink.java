@@ -68,8 +68,4 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink {
         return journal.retainedGrowth(user, key, bytes);
     }
 
-    @Override
-    public CompletableFuture<Void> retainedByBroker(String topic, boolean clears) {
-        return CompletableFuture.completedFuture(null);
-    }
 }

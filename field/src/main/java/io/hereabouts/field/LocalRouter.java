@@ -5,8 +5,8 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionTable;
-import io.hereabouts.bridge.subscription.PendingFilter;
 import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.subscription.Verdict;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,7 @@ final class LocalRouter implements Subscriptions.Requests {
         final long since = JournalThread.ticks();
 
         /** Null until the uplink has answered, or is known to be out of reach. */
-        PendingFilter.@Nullable Verdict uplink;
+        @Nullable Verdict uplink;
 
         Request(Interest interest) {
             this.interest = interest;
@@ -48,7 +49,8 @@ final class LocalRouter implements Subscriptions.Requests {
     }
 
     final Subscriptions subscriptions;
-    final StatusTopics statuses;
+
+    private final List<StatusTopics> statusListeners = new CopyOnWriteArrayList<>();
     private final EdgeRuntime runtime;
     private final StoredMembers members;
     private final Demands demands;
@@ -61,7 +63,6 @@ final class LocalRouter implements Subscriptions.Requests {
     LocalRouter(
             EdgeRuntime runtime,
             SessionTable sessions,
-            StatusTopics.Sender broker,
             StoredMembers members,
             Demands demands,
             BooleanSupplier inContact) {
@@ -76,13 +77,17 @@ final class LocalRouter implements Subscriptions.Requests {
                 List.of(JournalLog.GENERATION),
                 runtime.config().timing().retry().toMillis(),
                 0);
-        this.statuses = new StatusTopics(runtime, subscriptions, broker);
         members.onChange(() -> runtime.loop().execute(this::advance));
         runtime.every(EdgeRuntime.TICK, () -> subscriptions.tick(runtime.now()));
         runtime.every(EdgeRuntime.TICK, this::advance);
         runtime.every(Peers.ROUND, () -> subscriptions.neighborhoods().forEach(this::publishStatus));
         runtime.sampledGauge("hereabouts.edge.subscriptions", subscriptions.table()::size);
         runtime.sampledGauge("hereabouts.edge.interests", subscriptions::interestCount);
+    }
+
+    /** Reports the status of each neighborhood to the listener, once a second and whenever one is subscribed to. */
+    void addStatusListener(StatusTopics listener) {
+        statusListeners.add(listener);
     }
 
     @Override
@@ -144,7 +149,7 @@ final class LocalRouter implements Subscriptions.Requests {
             return;
         }
         NeighborhoodId neighborhood = request.interest.neighborhood();
-        PendingFilter.Verdict uplink = request.uplink;
+        Verdict uplink = request.uplink;
         long waited = JournalThread.ticks() - request.since;
         Optional<StoredMembers.Known> known = members.of(neighborhood);
         if (neighborhood.hasMembers()
@@ -178,12 +183,14 @@ final class LocalRouter implements Subscriptions.Requests {
                 members.of(neighborhood).map(known -> known.status).orElse(null);
         try {
             if (status != null) {
-                statuses.changed(
+                for (StatusTopics statuses : statusListeners) {
+statuses.changed(
                         inContact.getAsBoolean()
                                 ? status
                                 : NeighborhoodStatus.newBuilder(status)
                                         .setFailure(OUTDATED)
                                         .build());
+}
             }
         } catch (UndecodableException e) {
             runtime.metrics().ignored("undecodable");

@@ -5,9 +5,9 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.SessionTransfer;
-import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
+import io.hereabouts.bridge.subscription.SystemTopics;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.overlay.Codec;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Roaming implements SessionTransfer.Listener {
     private static final String CURSOR = "cursor/";
-    private static final TopicFilter HEADER = TopicFilter.parse(HiddenTopics.ROOT + "session");
+    private static final TopicFilter HEADER = TopicFilter.parse(SystemTopics.ROOT + "session");
     private static final Duration CHECKPOINT = Duration.ofSeconds(10);
     private static final long RELEASE_MILLIS = 2_000;
     private static final long REPLAY_BYTES = 1L << 20;

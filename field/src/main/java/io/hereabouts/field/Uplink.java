@@ -1,7 +1,7 @@
 package io.hereabouts.field;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.bridge.subscription.PendingFilter;
+import io.hereabouts.bridge.subscription.Verdict;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +81,7 @@ final class Uplink implements UplinkConnection.Listener {
             failed("cannot write to " + deadLetters.file, UplinkConnection.Failure.LOST);
         }
         if (session == null) {
-            edge.demands().answer(demand -> PendingFilter.Verdict.GRANTED);
+            edge.demands().answer(demand -> Verdict.GRANTED);
         } else {
             session.down.advance();
             session.up.advance();

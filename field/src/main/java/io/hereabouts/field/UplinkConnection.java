@@ -16,7 +16,7 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.Mqtt5Unsubscribe;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.subscription.PendingFilter;
+import io.hereabouts.bridge.subscription.Verdict;
 import io.hereabouts.schemas.mqtt.MqttFailures;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
@@ -162,18 +162,18 @@ final class UplinkConnection {
         }
     }
 
-    void subscribe(Mqtt5Subscribe subscribe, Consumer<PendingFilter.Verdict> answer) {
+    void subscribe(Mqtt5Subscribe subscribe, Consumer<Verdict> answer) {
         whenAnswered(client.subscribe(subscribe), (suback, failure) -> {
             if (failure instanceof Mqtt5SubAckException refused) {
                 Mqtt5SubAck packet = refused.getMqttMessage();
-                answer.accept(new PendingFilter.Verdict(
+                answer.accept(new Verdict(
                         ReasonCode.of(packet.getReasonCodes().get(0).getCode()),
                         // HiveMQ ends each with a full stop, and will do so again
                         packet.getReasonString()
                                 .map(text -> text.toString().replaceFirst("\\. $", ""))
                                 .orElse("")));
             } else if (failure == null) {
-                answer.accept(PendingFilter.Verdict.GRANTED);
+                answer.accept(Verdict.GRANTED);
             } else {
                 fail(failure);
             }

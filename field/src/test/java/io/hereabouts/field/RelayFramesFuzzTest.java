@@ -68,7 +68,7 @@ class RelayFramesFuzzTest {
             if (Framing.decode(frame) instanceof RelayedPublication relayed) {
                 UploadSummary summary = UploadSummary.of(relayed);
                 Publication accepted = parse(relayed);
-                assertThat(accepted.getTopic()).isEqualTo(summary.facts().topic());
+                assertThat(accepted.getTopic()).isEqualTo(summary.topic());
                 assertThat(accepted.getPublicationId()).matches("[0-9a-f]{32}");
                 assertThat(names(accepted).filter(NAMES.reserved()::contains)).isEmpty();
             }

@@ -57,7 +57,7 @@ public record Wiring(
                 problems.collect(() -> postgis(settings.world().postgis()));
         RouterConfig router = problems.collect(() -> router(settings.router(), kafka, topics));
         problems.collect(() -> EdgeConfig.of(
-                settings.edge().id().map(EdgeId::of).orElse(UNNAMED), settings, kafka, EdgeConfig.sessions(settings)));
+                settings.edge().id().map(EdgeId::of).orElse(UNNAMED), settings, kafka));
         problems.collect(() -> Settings.opsAddress(settings));
         problems.throwIfAny();
         return new Wiring(kafka, topics, resolver, resolution, postgis, router, settings);
@@ -65,7 +65,7 @@ public record Wiring(
 
     /** What the edge with this id is configured with. */
     public EdgeConfig edge(EdgeId id) throws InvalidSettingsException {
-        return EdgeConfig.of(id, settings, kafka, EdgeConfig.sessions(settings));
+        return EdgeConfig.of(id, settings, kafka);
     }
 
     private static PostgisConnection postgis(StackSettings.Postgis settings) throws InvalidSettingsException {

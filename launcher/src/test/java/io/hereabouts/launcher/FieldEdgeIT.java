@@ -743,8 +743,7 @@ class FieldEdgeIT {
                 EdgeConfig.of(
                         EdgeId.of("secured"),
                         Settings.load(Optional.empty(), settings, Map.of()),
-                        stack.kafka.kafka,
-                        Optional.empty()),
+                        stack.kafka.kafka),
                 new SimpleMeterRegistry()));
         BiFunction<String, String, String[]> as = (user, host) -> new String[] {
             "field.uplink=mqtts://" + host + ":" + secured.port(),

@@ -69,8 +69,7 @@ class SubackMeansActiveIT {
                 city,
                 directory,
                 builder -> builder.publishTimeout(Duration.ofSeconds(30))
-                        .subscribeTimeout(Duration.ofSeconds(15))
-                        .maxPacket(4 << 20),
+                        .subscribeTimeout(Duration.ofSeconds(15)),
                 new SimpleMeterRegistry())) {
             int near = stack.eastPort();
             int far = stack.westPort();

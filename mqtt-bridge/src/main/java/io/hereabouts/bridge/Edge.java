@@ -9,14 +9,9 @@ import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.KafkaDeliveryLog;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.Devices;
-import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.diagnostics.ClientReports;
-import io.hereabouts.bridge.hivemq.HiveMqBroker;
-import io.hereabouts.bridge.hivemq.Interceptors;
-import io.hereabouts.bridge.hivemq.host.EmbeddedBroker;
-import io.hereabouts.bridge.hivemq.internal.HiveMqInternals;
+import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
@@ -26,13 +21,9 @@ import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.bridge.session.SessionAuthorizer;
 import io.hereabouts.bridge.session.SessionTopic;
-import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
-import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
-import io.hereabouts.bridge.will.WillWriter;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.ops.HealthCheck;
 import io.hereabouts.schemas.ops.OpsEndpoint;
@@ -45,26 +36,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A running edge: an MQTT 5 broker that writes publications about entities to Kafka, and delivers those that match its
+ * A running edge: an MQTT 5 broker that writes every publication to Kafka, and delivers those that match its
  * clients' subscriptions. Closing it stops everything that it has started, in reverse order. Thread-safe.
  */
 public final class Edge implements AutoCloseable, HealthCheck {
 
-    /** Puts the interceptors into a HiveMQ. */
-    private interface Host {
-        void open(EdgeRuntime runtime, Interceptors interceptors) throws InterruptedException;
-    }
 
     /** Visible to tests, which keep its thread busy. */
     final EdgeRuntime runtime;
 
-    private final HiveMqBroker broker;
+    /** Visible to tests, which check that it stores nothing. */
+    final EmbeddedBroker hivemq;
+
     private final ClientReports clients;
     private final EdgeRoutes routes;
     private final ClusterMember member;
 
     /** Constructs the features, each after those that it needs. Each registers itself with the runtime. */
-    private Edge(EdgeRuntime runtime, Host host) throws InterruptedException {
+    private Edge(EdgeRuntime runtime) throws InterruptedException {
         EdgeConfig config = runtime.config();
         var devices = new Devices(runtime);
         Generations initial = ClusterMember.checkTopics(config);
@@ -73,7 +62,6 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
         var sessionTopic = new SessionTopic(runtime);
 
-        var broker = new HiveMqBroker(runtime);
         var table = new SessionTable(
                 new ClientLocations(config.publish().locations().maxAge()));
         var writer = new PublicationWriter(
@@ -83,89 +71,38 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var store = new SubscriptionStore(runtime, producers, initial, table);
         var subscriptions = store.subscriptions();
         var generations = member.followGenerations(initial, writer, subscriptions);
-        var statuses = new StatusTopics(runtime, subscriptions, broker::sendStatus);
         var logs = new KafkaDeliveryLog(runtime, generations);
         var fanOut = new FanOut(subscriptions.table(), table, runtime.metrics(), new CpuQuotas());
         var shared = SharedSubscriptions.start(runtime, sessionTopic.peers(), fanOut, store, writer, logs);
         var outboxes = new Outboxes(config, runtime.metrics(), runtime.clock(), logs, fanOut, shared);
-        var retained = new RetainedPublications(runtime, writer, broker, generations, subscriptions, outboxes);
+        var retained = new RetainedPublications(runtime, writer, generations, subscriptions, outboxes);
         var security = new Security(runtime, subscriptions, generations);
         var publishing = new Publishing(runtime, producers.kafkaDown(), writer, retained.sink(), security::isKnown);
         var consumer = new DeliveryConsumer(runtime, sessionTopic.checkpoint());
         var dispatcher = new DeliveryDispatcher(
                 table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
-        var named = new NamedSubscriptions(runtime, devices, security, subscriptions.table());
-        var authorizer = new SessionAuthorizer(runtime, security, table, subscriptions.table());
-        var features = new Sessions.Features(
-                table,
-                subscriptions,
-                dispatcher,
-                shared,
-                new WillWriter(runtime, publishing, security::mayPublishWill),
-                List.of(authorizer, statuses, named));
-        var sessions = new Sessions(runtime, sessionTopic, features, broker, producers.kafkaDown(), member.isNew());
-        var subscribing = new SubscriptionService(
-                runtime,
-                producers.kafkaDown(),
-                subscriptions,
-                sessions.storage(),
-                List.of(statuses, retained, named, authorizer));
-        named.follow(subscribing);
-        authorizer.follow(sessions);
-
-        var fieldEdges = new FieldEdges(
-                runtime, sessionTopic.peers().registry(), sessions, subscriptions.table(), statuses, generations);
+        var broker = new Broker(runtime, devices, security, publishing, table, subscriptions, dispatcher, shared, retained, sessionTopic, producers.kafkaDown());
+        var fieldEdges = Optional.of(new FieldEdges(runtime, sessionTopic.peers().registry(), broker.sessions(), subscriptions.table(), broker.statuses(), generations));
         store.withdrawStale();
-        consumer.follow(new DeliveryConsumer.Targets(
-                dispatcher, subscriptions, subscribing, statuses, sessions::interestsChanged, shared::capacity));
+        consumer.follow(new DeliveryConsumer.Targets(dispatcher, subscriptions, broker.subscribing(), broker.statuses(), broker.sessions()::interestsChanged, shared::capacity));
         retained.start(dispatcher::position);
-        host.open(
-                runtime,
-                new Interceptors(
-                        runtime,
-                        broker,
-                        security,
-                        sessions,
-                        new Interceptors.ForPublishers(publishing, devices),
-                        new Interceptors.ForSubscribers(
-                                subscribing, named, statuses, outboxes, Optional.of(fieldEdges))));
-        runtime.start();
-
         this.runtime = runtime;
-        this.broker = broker;
-        this.clients = new ClientReports(runtime.loop(), sessions.directory(), subscriptions, outboxes, devices);
-        this.routes = new EdgeRoutes(runtime, security, sessions, clients, Optional.of(fieldEdges));
+        this.clients = broker.clients();
+        this.routes = broker.routes(fieldEdges);
+        this.hivemq = broker.start(fieldEdges);
     }
 
     /**
-     * Starts an edge with a broker of its own; it listens when this returns.
+     * Starts an edge; it listens when this returns.
      *
      * @throws IllegalStateException saying what is wrong: Kafka topics that are missing or have other partitions than
      *     configured, an address in use, an unsupported HiveMQ version
      */
     public static Edge launch(EdgeConfig config, MeterRegistry registry) {
         config.mqtt().listeners().requireFree();
-        return start(config, registry, EmbeddedBroker::launch);
-    }
-
-    /**
-     * Starts an edge in the HiveMQ that loads it, whose configuration decides where it listens; to be called in an
-     * {@code extensionStart} only.
-     *
-     * @param admitsAll where there is no security file: whether the edge admits every client; if not, another extension
-     *     has to
-     * @throws IllegalStateException as {@link #launch} does
-     */
-    public static Edge enter(EdgeConfig config, boolean admitsAll, MeterRegistry registry) {
-        Interceptors.Admitting admitting = admitsAll ? Interceptors.Admitting.EDGE : Interceptors.Admitting.OTHERS;
-        return start(config, registry, (runtime, interceptors) -> interceptors.register(admitting));
-    }
-
-    private static Edge start(EdgeConfig config, MeterRegistry registry, Host host) {
-        HiveMqInternals.requireSupportedVersion();
         EdgeRuntime runtime = new EdgeRuntime(config, registry, Clock.systemUTC());
         try {
-            Edge edge = new Edge(runtime, host);
+            Edge edge = new Edge(runtime);
             runtime.closeWhenFenced();
             return edge;
         } catch (InterruptedException e) {
@@ -180,12 +117,12 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
     /** The port of the broker's first listener, once it listens. */
     public int port() {
-        return broker.listener().getPort();
+        return hivemq.port();
     }
 
-    /** The ports of an edge that has a broker of its own. */
+    /** The port that each listener is bound to. */
     public Map<MqttListener, Integer> ports() {
-        return broker.ports();
+        return hivemq.ports();
     }
 
     /** See {@link ClientReports#served}. */
@@ -203,7 +140,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
     /**
      * Completes with the reason when the edge has lost its lease or met an unexpected error. The edge then stops by
-     * itself; a HiveMQ that it was only installed in has to be stopped by the caller.
+     * itself.
      */
     public CompletionStage<String> end() {
         return runtime.end();
@@ -221,7 +158,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         return runtime.notReady();
     }
 
-    /** Drains the connections, stops the broker if it is the edge's own, stores the sessions, and stops. */
+    /** Drains the connections, closes the listeners, stores the sessions, and stops. */
     @Override
     public void close() {
         runtime.close();

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -18,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -47,7 +45,7 @@ class BridgedMessagesIT {
     }
 
     private Edge edge(String name) {
-        return stack.edge(name, b -> b.bridge(BridgedTopics.of(List.of("chat/#", "+/news"))));
+        return stack.edge(name, b -> b);
     }
 
     @Test
@@ -170,7 +168,7 @@ class BridgedMessagesIT {
     @Tag("slow")
     void shouldDropRetainedMessagesThatWereClearedDuringALongDowntime(@TempDir Path directory) throws Exception {
         UnaryOperator<EdgeConfig.Builder> persistent =
-                b -> b.bridge(BridgedTopics.of(List.of("chat/#"))).sessions(Optional.of(directory.resolve("mqtt")));
+                b -> b;
         Edge away = stack.edge("away", persistent);
         MqttTestClient here = stack.client(edge("here"), "here");
         for (String topic : List.of("chat/cleared", "chat/replaced")) {

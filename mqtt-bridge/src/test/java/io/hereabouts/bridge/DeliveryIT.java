@@ -60,8 +60,7 @@ class DeliveryIT {
                 .retry(Duration.ofMillis(300))
                 .window(window)
                 .queueMessages(queueMessages)
-                .bufferBytes(bufferBytes)
-                .maxPacket(4 << 20));
+                .bufferBytes(bufferBytes));
     }
 
     @Test

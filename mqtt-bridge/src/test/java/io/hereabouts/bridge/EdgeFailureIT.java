@@ -4,8 +4,7 @@ import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.hivemq.extension.sdk.api.services.Services;
-import io.hereabouts.bridge.hivemq.internal.Channels;
+import io.hereabouts.bridge.hivemq.Channels;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -83,17 +82,10 @@ class EdgeFailureIT {
 
     @Test
     void shouldFailLivenessWhileAThreadIsStuck() {
-        CompletableFuture<Executor> eventLoop = new CompletableFuture<>();
+        stack.client(edge, "any");
 
         assertDeadWhileBlocked("the edge loop", edge.runtime.loop());
-        assertDeadWhileBlocked("an MQTT interceptor thread", task -> {
-            Services.interceptorRegistry().setConnackOutboundInterceptorProvider(any -> (input, output) -> {
-                eventLoop.complete(Channels.eventLoopOf(input.getConnectionInformation()));
-                task.run();
-            });
-            var unused = MqttTestClient.create(edge.port(), "any").async().connect();
-        });
-        assertDeadWhileBlocked("an MQTT event loop", eventLoop.join());
+        assertDeadWhileBlocked("an MQTT event loop", Channels.anyEventLoop(edge.hivemq));
     }
 
     private void assertDeadWhileBlocked(String name, Executor thread) {

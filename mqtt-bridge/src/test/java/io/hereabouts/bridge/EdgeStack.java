@@ -6,7 +6,6 @@ import com.hivemq.extension.sdk.api.services.Services;
 import com.hivemq.extension.sdk.api.services.session.ClientService;
 import com.hivemq.extension.sdk.api.services.subscription.TopicSubscription;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -31,7 +30,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -95,7 +93,7 @@ final class EdgeStack implements AutoCloseable {
      * An edge {@code e} that persists its sessions in this directory, and reconciles its subscriptions every second.
      */
     Edge persistentEdge(Path directory) {
-        return edge("e", b -> b.sessions(Optional.of(directory.resolve("mqtt"))).reconcile(Duration.ofSeconds(1)));
+        return edge("e", b -> b.reconcile(Duration.ofSeconds(1)));
     }
 
     /** Limits of an edge that waits so long for Kafka, and keeps next to nothing of QoS 0 meanwhile. */
@@ -103,8 +101,7 @@ final class EdgeStack implements AutoCloseable {
         return builder.publishTimeout(publishTimeout)
                 // so that nothing but a test's packets finds out that Kafka is down
                 .heartbeat(Duration.ofMinutes(5))
-                .qos0Bytes(200)
-                .maxPacket(4 << 20);
+                .qos0Bytes(200);
     }
 
     MqttTestClient client(Edge edge, String id) {
@@ -117,7 +114,6 @@ final class EdgeStack implements AutoCloseable {
     static Set<String> stored(String client) {
         return Services.subscriptionStore().getSubscriptions(client).join().stream()
                 .map(TopicSubscription::getTopicFilter)
-                .filter(filter -> !filter.equals(HiddenTopics.STORED))
                 .collect(Collectors.toSet());
     }
 

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.extension.sdk.api.services.Services;
-import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -25,8 +24,7 @@ class HeldPubackIT {
     void shouldHonourADisconnectAndLeaveAPublishToBeSentAgain() {
         TestKafka kafka = TestKafka.start();
         try (EdgeStack stack = new EdgeStack(kafka)) {
-            Edge edge = stack.edge("e", b -> EdgeStack.waitingForKafka(b, Duration.ofSeconds(5))
-                    .bridge(BridgedTopics.of(List.of("bridged"))));
+            Edge edge = stack.edge("e", b -> EdgeStack.waitingForKafka(b, Duration.ofSeconds(5)));
             MqttTestClient leaves = withWill(edge, "leaves");
             MqttTestClient leavesAnEntity = withWill(edge, "leaves an entity", "entity", "x");
             MqttTestClient wantsItsWill = withWill(edge, "wants its will");

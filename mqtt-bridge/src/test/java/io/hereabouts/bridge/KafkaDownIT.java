@@ -17,7 +17,6 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
-import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
@@ -43,8 +42,7 @@ class KafkaDownIT {
     void shouldNeverAcknowledgeWhatKafkaDoesNotHave() {
         TestKafka kafka = TestKafka.start();
         try (EdgeStack stack = new EdgeStack(kafka)) {
-            Edge edge = stack.edge("e", b -> EdgeStack.waitingForKafka(b, Duration.ofSeconds(3))
-                    .bridge(BridgedTopics.of(List.of("plain/bridged"))));
+            Edge edge = stack.edge("e", b -> EdgeStack.waitingForKafka(b, Duration.ofSeconds(3)));
             MqttTestClient client = stack.client(edge, "c");
             List<MqttTestClient> bridged = List.of(stack.client(edge, "qos 1"), stack.client(edge, "qos 2"));
             client.publish("t", MqttQos.AT_LEAST_ONCE, "in time", "entity", "x");

@@ -19,7 +19,6 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import io.hereabouts.bridge.ScriptedPipeline.Refusal;
-import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.record.Framing;
@@ -62,14 +61,11 @@ class RefusalsIT {
                 neighborhood(UNKNOWN_REFERENCE),
                 new Refusal(0x83, "$.stages[0].references[0]: no entity zone/unknown"));
         return STACK.edge("strict", b -> b.strictEntities(true)
-                .bridge(BridgedTopics.of(List.of("bridged")))
                 .window(100)
                 .queueMessages(100)
                 .queueBytes(1 << 20)
                 .bufferBytes(1 << 20)
                 .qos0Bytes(1 << 20)
-                .maxPayload(1_000)
-                .maxPacket(4 << 20)
                 .retainedBytes(0));
     }
 

@@ -9,7 +9,6 @@ import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
-import io.hereabouts.bridge.config.BridgedTopics;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.Framing;
@@ -56,7 +55,7 @@ class RoamingIT {
 
     private Edge edge(String id) {
         return stack.edge(
-                id, b -> b.bridge(BridgedTopics.of(List.of("bridged/#"))).adoptAfter(Duration.ofSeconds(5)));
+                id, b -> b.adoptAfter(Duration.ofSeconds(5)));
     }
 
     private static MqttTestClient resume(Edge edge, String id) {

@@ -7,7 +7,6 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -162,7 +161,7 @@ class SecuredRestartIT {
     @Test
     void shouldEndTheSessionThatWasUsedWithoutAuthorizationMeanwhile() throws Exception {
         leaveSession("open", "open-1");
-        Edge open = secured.stack.edge("open", b -> b.sessions(Optional.of(directory.resolve("open"))));
+        Edge open = secured.stack.edge("open", b -> b);
 
         MqttTestClient anybody = MqttTestClient.create(open.port(), "open-1");
         assertThat(isResumed(anybody)).as("it is a user's").isFalse();

@@ -124,7 +124,6 @@ final class SecuredStack implements AutoCloseable {
                 0,
                 proxyProtocol);
         this.edge = stack.edge("secured", b -> b.listen(listeners)
-                .sessions(Optional.of(directory.resolve("data")))
                 .security(security()));
     }
 
@@ -146,7 +145,7 @@ final class SecuredStack implements AutoCloseable {
     /** The same, with sessions that outlive it: to be closed and started again. */
     Edge persistentEdge(String name) {
         return stack.edge(
-                name, b -> b.sessions(Optional.of(directory.resolve(name))).security(security()));
+                name, b -> b.security(security()));
     }
 
     private Optional<SecuritySettings> security() {

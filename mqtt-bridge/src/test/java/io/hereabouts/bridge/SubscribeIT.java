@@ -60,8 +60,7 @@ class SubscribeIT {
 
     private Edge edge(Duration subscribeTimeout) {
         return stack.edge("e", b -> b.subscribeTimeout(subscribeTimeout)
-                .retry(Duration.ofMillis(300))
-                .maxPacket(4 << 20));
+                .retry(Duration.ofMillis(300)));
     }
 
     private static Mqtt5SubAck refused(Runnable subscribe) {

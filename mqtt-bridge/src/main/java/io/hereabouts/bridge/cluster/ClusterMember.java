@@ -127,10 +127,6 @@ public final class ClusterMember {
         runtime.loop().execute(() -> lease.advertise(http));
     }
 
-    /** Whether Kafka had no lease of this id: the edge has never run, had no sessions, or was removed. */
-    public boolean isNew() {
-        return isNew;
-    }
 
     /** Asks on the edge's thread, which also shows that the thread makes progress. */
     private Optional<String> checkLease() {

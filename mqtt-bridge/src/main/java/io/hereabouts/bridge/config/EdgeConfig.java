@@ -28,21 +28,18 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
     /** The Receive Maximum of the broker: unacknowledged PUBLISH packets that a client may send. */
     public static final int RECEIVE_MAXIMUM = 1_000;
 
-    /** The largest packet that MQTT can express, and the smallest limit that a descriptor in a SUBSCRIBE fits. */
-    private static final int MAX_PACKET = 268_435_460;
+    /** The default and the highest value of {@code mqtt.max-packet}. Such a packet always fits a Kafka record of 2 MiB. */
+    public static final int MAX_PACKET = 1_800_000;
 
-    private static final int MIN_PACKET = 1 << 20;
+    private static final int MIN_PACKET = 1_024;
 
     /** A commit writes the whole queue of a session that has moved, about ten bytes for each copy. */
     private static final int MAX_QUEUE = 1_000_000;
 
-    /** Half of the packet ids are the edge's. */
     private static final int MAX_WINDOW = 16_384;
 
     private static final Duration ADOPT_AFTER = Duration.ofMinutes(5);
 
-    /** Leaves space for topic, properties and the delivery's own fields below Kafka's record limits. */
-    private static final int MAX_PAYLOAD = 1_900_000;
 
     /** The Kafka cluster, and the Kafka topics in it. */
     public record Cluster(KafkaConnection kafka, TopicCatalogue topics) {}
@@ -50,12 +47,10 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
     /**
      * The broker, and what its clients may ask of it.
      *
-     * @param sessions directory in which the broker persists messages without entity; empty: in memory
      * @param maxPacket largest packet that a client may send, in bytes
      */
     public record Mqtt(
             Listeners listeners,
-            Optional<Path> sessions,
             int maxPacket,
             DescriptorLimits descriptors,
             RuleFiles files,
@@ -93,7 +88,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
      * The limits of the clients' queues. QoS 0 is counted apart from QoS 1 and 2.
      *
      * @param window unacknowledged messages that a client is sent at most, whatever its Receive Maximum
-     * @param messages of QoS 1 and 2 that may wait for a client; the broker queues as many without entity
+     * @param messages of QoS 1 and 2 that may wait for a client
      * @param bytes of QoS 0 that may wait for a client
      * @param bufferBytes memory for the payloads that wait for all clients together; their queues have as much again
      * @param discardsOldest what a full queue drops: true for the oldest message, false for the new one
@@ -105,17 +100,14 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
     /**
      * What clients may publish.
      *
-     * @param maxPayload largest payload that goes to Kafka, in bytes
      * @param qos0Bytes of QoS 0 publications that may be in flight to Kafka
      * @param retainedBytes memory for retained publications
      * @param strictEntities whether a publication about an entity that the world does not have is refused
      */
     public record Publish(
-            int maxPayload,
             long qos0Bytes,
             long retainedBytes,
             boolean strictEntities,
-            BridgedTopics bridged,
             Locations locations) {}
 
     /**
@@ -156,7 +148,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         between(problems, "edge.queue-messages", queues.messages(), 1, MAX_QUEUE);
         atLeast(problems, "edge.queue-bytes", queues.bytes(), 0);
         atLeast(problems, "edge.buffer-bytes", queues.bufferBytes(), 0);
-        between(problems, "edge.max-payload", publish.maxPayload(), 1, MAX_PAYLOAD);
         atLeast(problems, "qos0Bytes", publish.qos0Bytes(), 1);
         atLeast(problems, "edge.retained-bytes", publish.retainedBytes(), 0);
         publish.locations().maxAge().ifPresent(age -> positive(problems, "edge.location-max-age", age));
@@ -177,10 +168,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         return mqtt.names();
     }
 
-    /** Whether what the broker keeps of messages without entity outlives the process of the edge. */
-    public boolean isBrokerPersistent() {
-        return mqtt.sessions().isPresent();
-    }
 
     /** Begins with the defaults, listening on any free port of localhost. */
     public static Builder builder(EdgeId edge, KafkaConnection kafka, TopicCatalogue topics) {
@@ -190,23 +177,21 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
     /**
      * The configuration that these settings mean; what they do not name stays at its default.
      *
-     * @param sessions directory in which the broker persists messages without entity; empty: in memory
      * @throws InvalidSettingsException if there cannot be such Kafka topics or such limits
      * @throws IllegalArgumentException with everything else that is wrong
      */
-    public static EdgeConfig of(EdgeId edge, StackSettings settings, KafkaConnection kafka, Optional<Path> sessions)
+    public static EdgeConfig of(EdgeId edge, StackSettings settings, KafkaConnection kafka)
             throws InvalidSettingsException {
-        return builder(edge, settings, kafka).sessions(sessions).build();
+        return builder(edge, settings, kafka).build();
     }
 
-    /** Begins with what {@link #of} makes, but with messages without entity in memory. */
+    /** Begins with what {@link #of} makes. */
     public static Builder builder(EdgeId edge, StackSettings settings, KafkaConnection kafka)
             throws InvalidSettingsException {
         return builder(edge, kafka, Settings.topics(settings))
                 .listen(Listeners.of(settings.mqtt()))
                 .maxPacket(settings.mqtt().maxPacket())
                 .descriptors(Settings.descriptorLimits(settings))
-                .bridge(bridged(settings))
                 .security(security(settings))
                 .devices(settings.devices()
                         .file()
@@ -222,7 +207,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
                 .bufferBytes(settings.edge().bufferBytes())
                 .discardOldest(settings.edge().queueStrategy() == StackSettings.QueueStrategy.DISCARD_OLDEST)
                 .disconnectSlow(settings.edge().slowClients() == StackSettings.SlowClients.DISCONNECT)
-                .maxPayload(settings.edge().maxPayload())
                 .retainedBytes(settings.edge().retainedBytes())
                 .strictEntities(settings.edge().strictEntities())
                 .locateEntities(settings.edge().locateEntities().orElse(List.of()))
@@ -239,27 +223,9 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         return EdgeIds.of(settings, directory);
     }
 
-    /** The directory in which an edge with these settings persists messages without entity, if it does. */
-    public static Optional<Path> sessions(StackSettings settings) {
-        return settings.mqtt().persistence() == StackSettings.Persistence.FILE
-                ? Optional.of(settings.data().resolve("mqtt"))
-                : Optional.empty();
-    }
 
-    private static BridgedTopics bridged(StackSettings settings) {
-        try {
-            return BridgedTopics.of(settings.bridge().topics().orElse(List.of()));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("bridge.topics: " + e.getMessage(), e);
-        }
-    }
 
     private static Optional<SecuritySettings> security(StackSettings settings) {
-        if (settings.security().file().isPresent() && settings.mqtt().allowAnonymous()) {
-            throw new IllegalArgumentException(
-                    "mqtt.allow-anonymous is 'true' although there is a security.file: set it to false, and say in that file"
-                            + " under 'anonymous' what clients without credentials may do");
-        }
         return settings.security()
                 .file()
                 .map(file -> new SecuritySettings(
@@ -291,8 +257,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         private final EdgeId edge;
         private final Cluster cluster;
         private Listeners listeners = Listeners.tcp("localhost", 0);
-        private Optional<Path> sessions = Optional.empty();
-        private int maxPacket = 2 << 20;
+        private int maxPacket = MAX_PACKET;
 
         private DescriptorLimits descriptors = DescriptorLimits.DEFAULT;
         private Optional<SecuritySettings> security = Optional.empty();
@@ -309,14 +274,12 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         private long bufferBytes = 256L << 20;
         private boolean discardOldest;
         private boolean disconnectSlow;
-        private int maxPayload = 1 << 20;
         private long qos0Bytes = 16L << 20;
         private long retainedBytes = 64L << 20;
         private boolean strictEntities;
         private List<Category> locateEntities = List.of();
         private UserPropertyNames names = UserPropertyNames.DEFAULT;
         private Optional<Duration> locationMaxAge = Optional.empty();
-        private BridgedTopics bridged = BridgedTopics.NONE;
 
         private Builder(EdgeId edge, Cluster cluster) {
             this.edge = edge;
@@ -333,10 +296,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return this;
         }
 
-        public Builder sessions(Optional<Path> value) {
-            sessions = value;
-            return this;
-        }
 
         public Builder maxPacket(int value) {
             maxPacket = value;
@@ -418,10 +377,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return this;
         }
 
-        public Builder maxPayload(int value) {
-            maxPayload = value;
-            return this;
-        }
 
         public Builder qos0Bytes(long value) {
             qos0Bytes = value;
@@ -453,25 +408,19 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return this;
         }
 
-        public Builder bridge(BridgedTopics value) {
-            bridged = value;
-            return this;
-        }
 
         /** @throws IllegalArgumentException with everything that is wrong */
         public EdgeConfig build() {
             return new EdgeConfig(
                     edge,
                     cluster,
-                    new Mqtt(listeners, sessions, maxPacket, descriptors, new RuleFiles(security, devices), names),
+                    new Mqtt(listeners, maxPacket, descriptors, new RuleFiles(security, devices), names),
                     new Timing(publishTimeout, subscribeTimeout, retry, heartbeat, reconcile, adoptAfter),
                     new Queues(window, queueMessages, queueBytes, bufferBytes, discardOldest, disconnectSlow),
                     new Publish(
-                            maxPayload,
                             qos0Bytes,
                             retainedBytes,
                             strictEntities,
-                            bridged,
                             new Locations(locateEntities, locationMaxAge)));
         }
     }

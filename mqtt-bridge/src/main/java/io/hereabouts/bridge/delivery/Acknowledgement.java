@@ -8,8 +8,6 @@ public record Acknowledgement(Kind kind, int packetId) {
         /** A PUBACK, a PUBCOMP, or a PUBREC with an error: the packet id is free. */
         COMPLETED,
         /** A PUBREC without an error. */
-        RECEIVED,
-        /** Another extension of the broker has kept the PUBLISH from the client. */
-        PREVENTED
+        RECEIVED
     }
 }

@@ -9,14 +9,16 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Link {
 
-    /** The client's Receive Maximum, 1 to 65,535. */
-    int receiveMaximum();
+    /**
+     * How the client has asked to be sent messages.
+     *
+     * @param receiveMaximum the client's Receive Maximum, 1 to 65,535
+     * @param maxPacketBytes the client's Maximum Packet Size
+     * @param wantsEventTimes whether every publication gets the user property {@code event-time}
+     */
+    record Options(int receiveMaximum, long maxPacketBytes, boolean wantsEventTimes) {}
 
-    /** The client's Maximum Packet Size, in bytes. */
-    long maxPacketBytes();
-
-    /** Whether the client has asked for {@code event-time} on every publication. */
-    boolean wantsEventTimes();
+    Options options();
 
     /**
      * Writes the packets in order, after those of earlier calls.

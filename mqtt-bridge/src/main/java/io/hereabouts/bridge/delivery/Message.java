@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A publication that MQTT can express.
  *
- * @param key in {@code publications}: the entity, or {@link Keys#withoutEntity}
+ * @param key in {@code publications}: the entity, or {@link Keys#ofPublisher}
  * @param hops how often edges have rerouted it to another member of a shared subscription
  * @param location where it was published
  * @param geofence where its subscribers must be
@@ -84,7 +84,6 @@ public record Message(
         }
     }
 
-    /** False for one that is only located, fenced or on a topic of {@code bridge.topics}. */
     public boolean hasEntity() {
         return Keys.isEntity(key);
     }

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Outbox {
 
-    /** The broker takes the lowest free packet ids for its own messages; those from here on are the outbox's. */
-    public static final int FIRST_PACKET_ID = 32_768;
 
     /** Stores the session. */
     public interface Storage {
@@ -83,7 +81,7 @@ public final class Outbox {
 
         Connection(Link link, int maxWindow) {
             this.link = link;
-            this.window = Math.min(link.receiveMaximum(), maxWindow);
+            this.window = Math.min(link.options().receiveMaximum(), maxWindow);
         }
     }
 
@@ -211,9 +209,7 @@ public final class Outbox {
     }
 
     private void acknowledged(Copy copy, Acknowledgement.Kind kind) {
-        if (copy.state == Copy.State.SENT && kind == Acknowledgement.Kind.PREVENTED) {
-            all.dropped(copy, DropReason.PREVENTED);
-        } else if (copy.state == Copy.State.SENT) {
+        if (copy.state == Copy.State.SENT) {
             all.metrics.delivered(copy.recipient.qos());
         }
         if (kind == Acknowledgement.Kind.RECEIVED) {
@@ -352,12 +348,12 @@ public final class Outbox {
         Message message = form.apply(copy.message, all.names);
         var packet = new Outbound.Publish(
                 copy.recipient,
-                to.link.wantsEventTimes() ? message.withEventTime(all.names) : message,
+                to.link.options().wantsEventTimes() ? message.withEventTime(all.names) : message,
                 copy.packetId,
                 duplicate,
                 copy.ref.expiresAt(),
                 all.names);
-        if (to.link.maxPacketBytes() < PacketSize.MAX && PacketSize.of(packet) > to.link.maxPacketBytes()) {
+        if (to.link.options().maxPacketBytes() < PacketSize.MAX && PacketSize.of(packet) > to.link.options().maxPacketBytes()) {
             return DropReason.PACKET_TOO_LARGE;
         }
         write(to, packet);

@@ -4,9 +4,11 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
+import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -24,11 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The outboxes of an edge's sessions, and what they share: memory, the loader, and the counting of outcomes. Has no
- * I/O. Owned by the edge's thread, but for {@link #discarded}.
+ * I/O. Owned by the edge's thread.
  */
 public final class Outboxes {
 
@@ -118,6 +121,24 @@ public final class Outboxes {
         if (outbox != null) {
             offer(outbox, recipient, ref, message, now);
         }
+    }
+
+    /**
+     * Sends a message that is in no Kafka topic, such as the status of a neighborhood, at QoS 0. Does nothing if the
+     * client is offline.
+     *
+     * @param matching the client's subscriptions that match the message; not empty
+     */
+    public void sendUnstored(List<Subscription> matching, Publication publication) {
+        String client = matching.get(0).client();
+        if (!fanOut.sessions.isConnected(client)) {
+            return;
+        }
+        List<Integer> identifiers = matching.stream().flatMap(each -> Stream.ofNullable(each.options().identifier())).distinct().toList();
+        var recipient = new Recipient(client, 0, List.of(), identifiers, RetainFlag.CLEARED, null);
+        var message = new Message(Keys.ofPublisher(""), publication, 0, null, null);
+        offer(recipient, RecordRef.unstored(publication), message, clock.millis());
+        flush();
     }
 
     void offer(Outbox outbox, Recipient recipient, RecordRef ref, Message message, long now) {
@@ -286,14 +307,9 @@ public final class Outboxes {
         }
     }
 
-    /**
-     * Counts and logs a message that is lost, with or without an entity. Thread-safe.
-     *
-     * @param receiver a client id or a shared subscription
-     */
-    public void discarded(String receiver, int qos, DropReason reason, String cause) {
+    private void discarded(String client, int qos, DropReason reason, String cause) {
         metrics.dropped(reason, qos);
-        log.dropped(receiver, reason, cause, clock.millis());
+        log.dropped(client, reason, cause, clock.millis());
     }
 
     /** Disconnects a client that does not keep up, if that is configured. Its session stays, with what waits in it. */

@@ -22,6 +22,12 @@ public record RecordRef(TopicPartition log, long offset, long appendedAt, long e
         return new RecordRef(log, record.offset(), record.timestamp(), expiresAt, record.value().length);
     }
 
+    /** Describes a message of QoS 0 that is in no log. Such a message is never stored or loaded. */
+    static RecordRef unstored(Publication publication) {
+        int size = publication.getTopic().length() + publication.getPayload().remaining();
+        return new RecordRef(new TopicPartition("", 0), -1, publication.getEventTime(), Long.MAX_VALUE, size);
+    }
+
     /** About how much memory the message takes when it is loaded. */
     int loadedBytes() {
         return size + OVERHEAD_BYTES;

@@ -21,7 +21,7 @@ final class SendWindow {
     /** Gives the copy a free packet id. */
     void admit(Copy copy) {
         do {
-            lastPacketId = lastPacketId == Character.MAX_VALUE ? Outbox.FIRST_PACKET_ID : lastPacketId + 1;
+            lastPacketId = lastPacketId == Character.MAX_VALUE ? 1 : lastPacketId + 1;
         } while (inFlight.containsKey(lastPacketId));
         put(copy, lastPacketId, Copy.State.ADMITTED);
     }

@@ -81,8 +81,4 @@ public record DevicesFile(List<PublishRule> publish, Map<String, ConstraintParse
         return null;
     }
 
-    /** Whether a rule may give a message with this topic name an entity or a location, whoever publishes it. */
-    public boolean maySupplyValues(String topic) {
-        return publish.stream().anyMatch(rule -> rule.maySupplyValues(topic));
-    }
 }

@@ -110,9 +110,6 @@ public final class PublishRule {
         return index < 0 || levels.get(index).equals(value);
     }
 
-    boolean maySupplyValues(String topicName) {
-        return (entity != null || location != null) && topic.match(topicName) != null;
-    }
 
     /** The rule with a message that it matches. Not thread-safe. */
     public final class Match {

@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.neighborhood;
 
-import io.hereabouts.bridge.subscription.HiddenTopics;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.bridge.subscription.SystemTopics;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
@@ -22,11 +22,6 @@ import java.util.stream.Stream;
  */
 final class StatusBoard {
 
-    /**
-     * Topic filters that a client may have here: at each change each of them is compared with each of its
-     * neighborhoods.
-     */
-    static final int MAX_FILTERS = 100;
 
     /** Sends statuses to clients. */
     public interface Output {
@@ -90,18 +85,6 @@ final class StatusBoard {
         }
     }
 
-    /**
-     * Whether the client has this topic filter already, or fewer than {@value #MAX_FILTERS}.
-     *
-     * @param granted topic filters that it is about to have
-     */
-    public boolean maySubscribe(String client, TopicFilter filter, Set<TopicFilter> granted) {
-        return Stream.concat(filtersOf(client), granted.stream())
-                        .distinct()
-                        .filter(other -> !other.equals(filter))
-                        .count()
-                < MAX_FILTERS;
-    }
 
     /** Sends the client the status of each of its neighborhoods whose status topic is chosen. */
     public void sendAll(String client, Predicate<String> chosen) {
@@ -110,7 +93,7 @@ final class StatusBoard {
 
     private void sendAll(String client, Predicate<String> chosen, Set<Name> sent) {
         for (Subscription subscription : subscriptions.ofClient(client)) {
-            if (subscription.name().map(HiddenTopics::status).filter(chosen).isPresent()
+            if (subscription.name().map(SystemTopics::status).filter(chosen).isPresent()
                     && sent.add(Name.of(subscription))) {
                 send(subscription);
             }
@@ -125,7 +108,7 @@ final class StatusBoard {
 
     private static boolean isToStatus(Subscription subscription) {
         return !subscription.isRouted()
-                && HiddenTopics.isStatus(subscription.topicFilter().value());
+                && SystemTopics.isStatus(subscription.topicFilter().value());
     }
 
     /** Forgets all other neighborhoods. */
@@ -140,14 +123,14 @@ final class StatusBoard {
             return;
         }
         String id = subscription.name().orElseThrow();
-        String topic = HiddenTopics.status(id);
+        String topic = SystemTopics.status(id);
         if (filtersOf(subscription.client()).anyMatch(filter -> filter.matches(topic)) && isTopicName(topic)) {
             boolean isWhole = mayInspect.test(subscription.client(), status.neighborhood());
             output.send(subscription.client(), topic, id, isWhole ? status.json() : status.stateJson());
         }
     }
 
-    /** A neighborhood-id can be too long or too deep for a topic name, and HiveMQ checks neither. */
+    /** A neighborhood-id can be too long or too deep for a topic name. */
     private static boolean isTopicName(String topic) {
         try {
             TopicName.parse(topic);

@@ -2,77 +2,54 @@ package io.hereabouts.bridge.neighborhood;
 
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.SessionListener;
-import io.hereabouts.bridge.subscription.HiddenTopics;
-import io.hereabouts.bridge.subscription.PendingFilter;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the status of neighborhoods to the clients that subscribe below {@code $hereabouts/neighborhoods/}. Owned
- * by the edge's thread, but for {@link #limit}, which moves there itself.
+ * by the edge's thread.
  */
 public final class StatusTopics implements SessionListener, SubscriptionListener {
 
-    /** Sends a status to one client. */
+    /** Sends a message to one client, by those of its subscriptions that match the topic name. */
     public interface Sender {
-        /** Completes with whether the broker had a subscription to deliver it by. */
-        CompletionStage<Boolean> send(String client, String topic, String neighborhoodId, byte[] json);
+        void send(List<Subscription> matching, Publication message);
     }
 
     private final EdgeRuntime runtime;
     private final Subscriptions subscriptions;
+    private final Sender sender;
     private final StatusBoard board;
     private final List<Subscription> ofPacket = new ArrayList<>();
 
     public StatusTopics(EdgeRuntime runtime, Subscriptions subscriptions, Sender sender) {
         this.runtime = runtime;
         this.subscriptions = subscriptions;
-        this.board = new StatusBoard(
-                subscriptions.table(), subscriptions::mayInspect, (client, topic, id, json) -> sender.send(
-                                client, topic, id, json)
-                        .whenComplete((sent, failure) ->
-                                runtime.metrics().status(failure == null && sent ? "sent" : "not_sent")));
+        this.board = new StatusBoard(subscriptions.table(), subscriptions::mayInspect, this::send);
+this.sender = sender;
         runtime.every(EdgeRuntime.SWEEP, () -> board.retain(subscriptions.neighborhoods()));
     }
 
-    /**
-     * Refuses a subscription to status topics if the client has too many.
-     *
-     * @param granted one set for each SUBSCRIBE, empty at first; belongs to the edge's thread
-     */
-    public PendingFilter limit(Subscription wanted, PendingFilter begun, Set<TopicFilter> granted) {
-        CompletableFuture<PendingFilter.Verdict> verdict =
-                runtime.loop().submit(() -> check(wanted.client(), wanted.topicFilter(), granted));
-        return new PendingFilter(
-                verdict.thenCompose(own -> own.code() == ReasonCode.SUCCESS ? begun.verdict() : verdict),
-                begun.finish());
-    }
 
-    private PendingFilter.Verdict check(String client, TopicFilter filter, Set<TopicFilter> granted) {
-        if (board.maySubscribe(client, filter, granted)) {
-            granted.add(filter);
-            return PendingFilter.Verdict.GRANTED;
-        }
-        runtime.metrics().refused("subscribe", "many_status_filters");
-        return new PendingFilter.Verdict(
-                ReasonCode.QUOTA_EXCEEDED,
-                filter.value() + ": a client has at most " + StatusBoard.MAX_FILTERS + " topic filters below "
-                        + HiddenTopics.STATUS);
+
+    private void send(String client, String topic, String neighborhoodId, byte[] json) {
+        List<Subscription> matching = subscriptions.table().unroutedOf(client).stream().filter(each -> each.topicFilter().matches(topic)).toList();
+        var id = new UserProperty(runtime.config().names().neighborhoodId(), neighborhoodId);
+        sender.send(matching, new Publication(topic, null, null, "", "", runtime.config().edge().value(), 0, false, runtime.now(), null, 1, "application/json", null, null, List.of(id), ByteBuffer.wrap(json)));
     }
 
     /** The status of a neighborhood, if this edge holds the neighborhood and the client may inspect it. */
@@ -129,10 +106,10 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         ofPacket.clear();
     }
 
-    /** Statuses are not stored with a session, so it may have missed some. */
+    /** Statuses are not queued for an offline client, so it gets the current ones when it connects. */
     @Override
     public void connected(String client, boolean restored) {
-        if (restored) {
+        if (!subscriptions.table().unroutedOf(client).isEmpty()) {
             board.sendAll(client, topic -> true);
         }
     }

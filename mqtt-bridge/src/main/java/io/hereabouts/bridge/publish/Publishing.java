@@ -1,19 +1,17 @@
 package io.hereabouts.bridge.publish;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.EntityPoints;
-import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.DropReason;
-import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.Framing;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -44,10 +42,6 @@ public final class Publishing {
         /** As {@link Publishing#write}. */
         CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
 
-        /**
-         * The broker retains, or clears, a message of its own on this topic name; completes when it has replaced ours.
-         */
-        CompletableFuture<Void> retainedByBroker(String topic, boolean clears);
     }
 
     /** As much as the producer buffers. */
@@ -76,12 +70,7 @@ public final class Publishing {
         this.kafkaDown = kafkaDown;
         this.writer = writer;
         this.retained = retained;
-        this.rules = new PublishRules(
-                runtime.config().names().entity(),
-                runtime.config().publish().maxPayload(),
-                known,
-                kafkaDown,
-                writer::full);
+        this.rules = new PublishRules(runtime.config().names().entity(), known);
     }
 
     /** Reads the points for {@code edge.locate-entities}, which blocks, and then follows them while the edge runs. */
@@ -101,17 +90,20 @@ public final class Publishing {
         return rules;
     }
 
-    /** Whether messages without entity on this topic name go through Kafka. */
-    public boolean isBridged(String topic) {
-        return runtime.config().publish().bridged().matches(topic);
+    /**
+     * Refuses a PUBLISH that cannot be stored now. A PUBLISH of QoS 2 is accepted while Kafka is down, because it is
+     * retried until Kafka has it.
+     */
+    public void checkAvailable(int qos) throws RefusedException {
+        if (qos < 2 && isKafkaDown()) {
+            throw new RefusedException(Reason.KAFKA_DOWN, "Kafka does not answer, try again later");
+        }
+        Optional<String> full = writer.full();
+        if (full.isPresent()) {
+            throw new RefusedException(Reason.JOURNAL_FULL, full.get());
+        }
     }
 
-    /** See {@link RetainedSink#retainedByBroker}; does not wait for a Kafka that is down, and never fails. */
-    public CompletableFuture<Void> retainedByBroker(String topic, boolean clears) {
-        return isKafkaDown()
-                ? CompletableFuture.completedFuture(null)
-                : retained.retainedByBroker(topic, clears).completeOnTimeout(null, 1, TimeUnit.SECONDS);
-    }
 
     /** Whether Kafka is known not to answer. */
     public boolean isKafkaDown() {
@@ -124,16 +116,15 @@ public final class Publishing {
      *
      * @param user null without a security file
      */
-    public Optional<PublishRules.Refuse> checkRetained(@Nullable String user, String key, Publication publication) {
-        long growth = retainedGrowth(user, key, publication);
-        if (growth == 0 || growth <= retained.retainedMemory().available(user)) {
-            return Optional.empty();
+    public void checkRetained(@Nullable String user, String key, Publication publication) throws RefusedException {
+        if (!fitsRetainedMemory(user, key, publication)) {
+            throw new RefusedException(Reason.RETAINED_FULL, "no more messages can be retained, the limit is " + (user == null ? "" : "the user's share of ") + "edge.retained-bytes");
         }
-        return Optional.of(new PublishRules.Refuse(
-                PublishRules.Reason.RETAINED_FULL,
-                ReasonCode.QUOTA_EXCEEDED,
-                "no more messages can be retained, the limit is " + (user == null ? "" : "the user's share of ")
-                        + "edge.retained-bytes"));
+    }
+
+    private boolean fitsRetainedMemory(@Nullable String user, String key, Publication publication) {
+        long growth = retainedGrowth(user, key, publication);
+        return growth == 0 || growth <= retained.retainedMemory().available(user);
     }
 
     /**
@@ -141,10 +132,10 @@ public final class Publishing {
      * uploads: their publishers cannot be refused any more, so they are at least delivered.
      */
     public Publication retainedIfItFits(@Nullable String user, String key, Publication publication) {
-        if (checkRetained(user, key, publication).isEmpty()) {
+        if (fitsRetainedMemory(user, key, publication)) {
             return publication;
         }
-        runtime.metrics().refused("publish", PublishRules.Reason.RETAINED_FULL.name());
+        runtime.metrics().refused("publish", Reason.RETAINED_FULL.tag());
         return Publication.newBuilder(publication).setRetain(false).build();
     }
 
@@ -176,7 +167,7 @@ public final class Publishing {
      * @param user who is charged for buffers and retained memory; null without a security file
      * @param qos how it is written, which may differ from the QoS in the message: 0 fails at once if the buffer is
      *     full, 1 after {@code edge.publish-timeout}, 2 is retried until Kafka acknowledges it
-     * @param key the entity, or {@link Keys#withoutEntity}
+     * @param key the result of {@link PublishRules#keyOf}
      */
     public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
         return reservingRetained(user, key, publication, () -> send(user, qos, key, publication));

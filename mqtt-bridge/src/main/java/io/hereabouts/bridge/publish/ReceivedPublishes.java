@@ -18,21 +18,20 @@ import org.jspecify.annotations.Nullable;
  * <p>A persistent session stores packet id and {@code publication-id} before the publication is written, and their
  * removal before the PUBCOMP. An edge that stops or hands the session over also stores what Kafka has acknowledged.
  * After a crash that is unknown, so a PUBLISH that comes again is written again, under the same {@code publication-id}.
- * Messages that stay with the broker are remembered in memory only, since they need no Kafka. Thread-safe.
+ * Thread-safe.
  */
 public final class ReceivedPublishes {
 
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private static final class Entry {
-        /** Null for a message that stays with the broker. */
-        final @Nullable String publicationId;
+        final String publicationId;
 
         /** Null if no write is known of. */
         @Nullable
         CompletableFuture<Void> written;
 
-        Entry(@Nullable String publicationId, @Nullable CompletableFuture<Void> written) {
+        Entry(String publicationId, @Nullable CompletableFuture<Void> written) {
             this.publicationId = publicationId;
             this.written = written;
         }
@@ -71,10 +70,6 @@ public final class ReceivedPublishes {
                 .filter(written -> !written.isCompletedExceptionally());
     }
 
-    /** The broker takes the PUBLISH. */
-    public synchronized void acceptForBroker(int packetId) {
-        byPacketId.put(packetId, new Entry(null, DONE));
-    }
 
     /**
      * Writes a PUBLISH to Kafka; completes when Kafka has it.
@@ -85,7 +80,7 @@ public final class ReceivedPublishes {
     public synchronized CompletableFuture<Void> accept(
             int packetId, String freshId, Function<String, CompletableFuture<Void>> write) {
         Entry before = byPacketId.get(packetId);
-        String id = before == null || before.publicationId == null ? freshId : before.publicationId;
+        String id = before == null ? freshId : before.publicationId;
         CompletableFuture<Void> written = new CompletableFuture<>();
         byPacketId.put(packetId, new Entry(id, written));
         if (persistent) {
@@ -123,7 +118,7 @@ public final class ReceivedPublishes {
             // it may be a PUBREL that is sent again
             return lastRelease;
         }
-        if (!persistent || entry.publicationId == null) {
+        if (!persistent) {
             return DONE;
         }
         CompletableFuture<Void> stored = new CompletableFuture<>();
@@ -153,11 +148,7 @@ public final class ReceivedPublishes {
     /** What is to be stored. */
     public synchronized List<ReceivedPublish> toList() {
         List<ReceivedPublish> stored = new ArrayList<>();
-        byPacketId.forEach((packetId, entry) -> {
-            if (entry.publicationId != null) {
-                stored.add(new ReceivedPublish(packetId, entry.publicationId, entry.isWritten()));
-            }
-        });
+        byPacketId.forEach((packetId, entry) -> stored.add(new ReceivedPublish(packetId, entry.publicationId, entry.isWritten())));
         return stored;
     }
 }

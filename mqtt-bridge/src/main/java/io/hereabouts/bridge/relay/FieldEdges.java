@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.relay;
 
+import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
@@ -9,10 +10,13 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.Members;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.record.UndecodableException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -66,6 +70,16 @@ public final class FieldEdges {
     /** How many publications wait at the field edge with this client id; empty if it has not said for 30 s. */
     public Optional<Long> backlog(String client) {
         return Optional.ofNullable(backlogs.get(client)).map(Backlog::publications);
+    }
+
+    /**
+     * Returns the publication in an upload, as this edge writes it to Kafka.
+     *
+     * @throws UndecodableException if no PUBLISH packet could deliver the publication
+     */
+    public Publication unwrap(RelayedPublication relayed) throws UndecodableException {
+        Publication publication = UplinkProtocol.unwrap(relayed, runtime.now(), runtime.config().names());
+        return Message.of(relayed.getKey(), publication, 0).publication();
     }
 
     /** The uploads of one connection. For one thread. */

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.relay;
 
-import io.hereabouts.bridge.publish.PublishRules;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.model.topic.TopicName;
@@ -18,10 +18,18 @@ import org.jspecify.annotations.Nullable;
  * The parts of an uploaded publication that its authorization depends on. Reading them takes time linear in the size of
  * the record, and parses no geometry. Immutable.
  *
+ * @param entities the entity id, if the publication has one
  * @param geofence the unchecked text of the geofence; null if there is none
  */
-public record UploadSummary(PublishRules.Facts facts, boolean retain, boolean hasLocation, @Nullable String geofence) {
+public record UploadSummary(String publisher, String topic, List<String> entities, boolean hasLocation, @Nullable String geofence) {
 
+    /**
+     * How many bytes larger than the original PUBLISH an upload can be. It also contains the client id, the topic name
+     * behind a topic alias and a second copy of the geofence, each of up to 64 KiB.
+     */
+    public static final int ENVELOPE_BYTES = 200_000;
+
+    private static final int MAX_BYTES = EdgeConfig.MAX_PACKET + ENVELOPE_BYTES;
     private static final int MAX_CLIENT_ID_CHARACTERS = 65_535;
 
     /** How many bytes more a user property can take in a PUBLISH than in a record. */
@@ -36,20 +44,12 @@ public record UploadSummary(PublishRules.Facts facts, boolean retain, boolean ha
         try {
             checkEnvelope(relayed);
             checkFields(publication);
+            long bytes = relayed.getPublication().remaining() + PROPERTY_OVERHEAD_BYTES * publication.getUserProperties().size();
+            expect(bytes <= MAX_BYTES, "at most " + MAX_BYTES + " bytes");
         } catch (IllegalArgumentException e) {
             throw new UndecodableException("Invalid upload: " + e.getMessage());
         }
-        int payloadBytes = publication.getPayload().remaining();
-        long propertyBytes =
-                PROPERTY_OVERHEAD_BYTES * publication.getUserProperties().size();
-        var facts = new PublishRules.Facts(
-                publication.getTopic(),
-                publication.getQos(),
-                payloadBytes,
-                propertyBytes + relayed.getPublication().remaining() - payloadBytes,
-                Keys.isEntity(relayed.getKey()) ? List.of(relayed.getKey()) : List.of());
-        return new UploadSummary(
-                facts, publication.getRetain(), publication.getLocation() != null, publication.getGeofence());
+        return new UploadSummary(publication.getPublisher(), publication.getTopic(), Keys.isEntity(relayed.getKey()) ? List.of(relayed.getKey()) : List.of(), publication.getLocation() != null, publication.getGeofence());
     }
 
     private static void checkEnvelope(RelayedPublication relayed) {

@@ -1,13 +1,11 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.retained.RetainedTable.Change;
-import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.function.ObjLongConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,15 +20,12 @@ final class RetainedLog {
 
     private final RetainedTable table;
     private final Runnable undecodable;
-    private final ObjLongConsumer<RetainedKey> withoutEntity;
     private final Set<RetainedKey> outOfOrder = new LinkedHashSet<>();
 
     /**
      * @param undecodable notified of each record that cannot be read and is skipped
-     * @param withoutEntity notified of each message without entity that is retained or cleared, and of when
      */
-    RetainedLog(RetainedTable table, Runnable undecodable, ObjLongConsumer<RetainedKey> withoutEntity) {
-        this.withoutEntity = withoutEntity;
+    RetainedLog(RetainedTable table, Runnable undecodable) {
         this.table = table;
         this.undecodable = undecodable;
     }
@@ -40,9 +35,6 @@ final class RetainedLog {
         try {
             RetainedKey key = RetainedKey.parse(record.key());
             Change change = apply(key, record, feed);
-            if (change == Change.APPLIED && !Keys.isEntity(key.entity()) && table.position(key) != null) {
-                withoutEntity.accept(key, record.timestamp());
-            }
             if (change == Change.OLDER) {
                 outOfOrder.add(key);
             } else {

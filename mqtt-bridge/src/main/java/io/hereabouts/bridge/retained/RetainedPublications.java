@@ -32,7 +32,6 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
     public RetainedPublications(
             EdgeRuntime runtime,
             PublicationWriter publications,
-            BrokerRetained broker,
             Supplier<Generations> generations,
             Subscriptions subscriptions,
             Outboxes outboxes) {
@@ -40,7 +39,7 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
         this.runtime = runtime;
         this.generations = generations;
         this.writer =
-                new RetainedWriter(publications, runtime.config().topics().retained(), table, broker, runtime.clock());
+                new RetainedWriter(publications, runtime.config().topics().retained(), table, runtime.clock());
         this.reader = RetainedReader.load(runtime, table, writer, generations);
         this.deliveries = new RetainedDeliveries(subscriptions.table(), table, outboxes, reader);
         runtime.every(EdgeRuntime.SWEEP, () -> deliveries.sweep(subscriptions.neighborhoods()));

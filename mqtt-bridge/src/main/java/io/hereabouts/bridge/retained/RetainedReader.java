@@ -5,7 +5,6 @@ import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.Generations;
-import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicFollower;
 import io.hereabouts.schemas.kafka.TopicReader;
 import java.time.Duration;
@@ -70,7 +69,7 @@ final class RetainedReader implements RetainedDeliveries.Requests {
         this.writer = writer;
         this.generations = generations;
         this.members = new MembershipCache(reader, runtime.config().topics(), generations, /* reportsEntries= */ true);
-        this.log = new RetainedLog(table, () -> runtime.metrics().ignored("undecodable"), writer::stored);
+        this.log = new RetainedLog(table, () -> runtime.metrics().ignored("undecodable"));
         this.feed = new RetainedFeed(
                 table,
                 members,
@@ -90,13 +89,6 @@ final class RetainedReader implements RetainedDeliveries.Requests {
 
     /** @param deliveries called on the edge's thread */
     void start(RoutingWatermark watermark, RetainedDeliveries deliveries) {
-        // what was loaded could not be compared with the broker's before that ran
-        runtime.afterStart(() -> table.entities().forEach(entity -> {
-            if (!Keys.isEntity(entity)) {
-                table.ofEntity(entity)
-                        .forEach(each -> writer.stored(each.key(), each.ref().appendedAt()));
-            }
-        }));
         runtime.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries)));
     }
 

@@ -5,7 +5,6 @@ import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeProducer;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
@@ -33,7 +32,6 @@ final class RetainedWriter implements Publishing.RetainedSink {
     private final String topic;
     private final int partitions;
     private final RetainedTable table;
-    private final BrokerRetained broker;
     private final InstantSource clock;
 
     /**
@@ -44,10 +42,8 @@ final class RetainedWriter implements Publishing.RetainedSink {
             PublicationWriter publications,
             String topic,
             RetainedTable table,
-            BrokerRetained broker,
             InstantSource clock) {
         this.clock = clock;
-        this.broker = broker;
         this.publications = publications;
         this.producer = publications.producer();
         this.topic = topic;
@@ -87,36 +83,11 @@ final class RetainedWriter implements Publishing.RetainedSink {
                             done.completeExceptionally(failure);
                         }
                     });
-                })
-                .thenCompose(stored -> Keys.isEntity(entity)
-                        ? CompletableFuture.<Void>completedStage(null)
-                        : broker.removeUpTo(key.topic(), time).thenAccept(later -> {}));
+                });
     }
 
-    @Override
-    public CompletableFuture<Void> retainedByBroker(String topicName, boolean clears) {
-        RetainedKey key = new RetainedKey(topicName, Keys.withoutEntity(topicName));
-        // one that is still on its way here is found older by #stored, but a clear leaves nothing to compare with
-        return clears || table.get(key) != null ? forget(key) : CompletableFuture.completedFuture(null);
-    }
 
-    /**
-     * Some edge has retained or cleared a message without entity at this time: the later of it and the broker's stays.
-     */
-    void stored(RetainedKey key, long time) {
-        var unused = broker.removeUpTo(key.topic(), time)
-                .thenCompose(later ->
-                        later && table.get(key) != null ? forget(key) : CompletableFuture.completedFuture(null));
-    }
 
-    /** A tombstone without a position removes whatever there is. Never fails. */
-    private CompletableFuture<Void> forget(RetainedKey key) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        producer.send(
-                new ProducerRecord<>(topic, Partitions.partitionOf(key.bytes(), partitions), key.bytes(), null),
-                (offset, failure) -> done.complete(null));
-        return done;
-    }
 
     /**
      * Writes again what stands under a key, because something older was written after it.

@@ -248,10 +248,6 @@ public final class EdgeMetrics {
         count("hereabouts.edge.wills", "outcome", outcome);
     }
 
-    /** A client was due to receive the status of its neighborhood. */
-    public void status(String outcome) {
-        count("hereabouts.edge.statuses", "outcome", outcome);
-    }
 
     /**
      * A publication for a group that goes to another of its members.

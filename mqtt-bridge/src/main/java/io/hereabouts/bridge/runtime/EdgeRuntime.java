@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>The features are constructed, each after those that it needs.
- *   <li>{@link #beforeClients} tasks run: the broker's services work, but it does not listen yet.
  *   <li>{@link #afterStart} tasks run and timers begin: the broker listens.
  *   <li>{@link #beforeClose} tasks run, then all that is {@linkplain #own owned} is closed in reverse order.
  * </ol>
@@ -59,10 +58,8 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
 
     private final String runId = Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX);
     private final LoopWatchdog watchdog = new LoopWatchdog();
-    private final CpuQuotas connectionQuotas = new CpuQuotas();
     private final List<Runnable> onFailure = new CopyOnWriteArrayList<>();
     private final Started owned = new Started();
-    private final List<Runnable> beforeClients = new CopyOnWriteArrayList<>();
     private final List<Runnable> afterStart = new CopyOnWriteArrayList<>();
     private final List<Runnable> beforeClose = new CopyOnWriteArrayList<>();
     private final List<BooleanSupplier> flushed = new CopyOnWriteArrayList<>();
@@ -98,10 +95,6 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         return watchdog;
     }
 
-    /** The quotas for the work that HiveMQ's threads do for connections, such as parsing geofences. */
-    public CpuQuotas connectionQuotas() {
-        return connectionQuotas;
-    }
 
     public EdgeConfig config() {
         return config;
@@ -145,10 +138,6 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         owned.add(() -> loop.execute(task));
     }
 
-    /** Runs the task before the broker listens; it may block, and an exception fails the start. */
-    public void beforeClients(Runnable task) {
-        beforeClients.add(task);
-    }
 
     /** Runs the task once the broker listens. What it {@linkplain #own owns} is closed before the broker. */
     public void afterStart(Runnable task) {
@@ -315,10 +304,6 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         return end.minimalCompletionStage();
     }
 
-    /** Runs the {@link #beforeClients} tasks. */
-    public void prepareForClients() {
-        beforeClients.forEach(Runnable::run);
-    }
 
     /**
      * Runs the {@link #afterStart} tasks.

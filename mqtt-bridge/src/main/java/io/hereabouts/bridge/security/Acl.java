@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.security;
 
-import io.hereabouts.bridge.subscription.HiddenTopics;
+import io.hereabouts.bridge.subscription.SystemTopics;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -98,7 +98,7 @@ public final class Acl {
     }
 
     private Stream<Subscribe> subscribeGrants(TopicFilter topicFilter, boolean geofence) {
-        boolean membersOnly = relays && topicFilter.equals(HiddenTopics.ACCESS);
+        boolean membersOnly = relays && topicFilter.equals(SystemTopics.ACCESS);
         return subscribing.stream()
                 .filter(grant -> grant.geofences() || !geofence)
                 .filter(grant -> membersOnly

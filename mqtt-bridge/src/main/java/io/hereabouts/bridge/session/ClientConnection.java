@@ -13,16 +13,14 @@ public interface ClientConnection extends Link {
     /**
      * What its CONNECT asks for.
      *
-     * @param will null if there is none, or the broker has it
-     * @param brokerHasSession whether the broker has resumed a session of its own
+     * @param will null if there is none
      */
     record Request(
             String client,
             boolean cleanStart,
             long expirySeconds,
             Identity identity,
-            @Nullable ClientWill will,
-            boolean brokerHasSession) {}
+            @Nullable ClientWill will) {}
 
     /**
      * Who has connected.
@@ -64,14 +62,12 @@ public interface ClientConnection extends Link {
     void refuse(String tag, ReasonCode code, String reason);
 
     /**
-     * Ends the connection and the broker's session, because another edge has the client id or an operator says so.
+     * Disconnects the client because another edge has its client id.
      *
-     * @param resumed whether the session goes on there, so that a delayed will must not be published
+     * @param tag the value of the tag {@code reason} in the counter of refusals
      */
-    void takenOver(ReasonCode code, String reason, boolean resumed);
+    void takenOver(String tag, ReasonCode code, String reason);
 
-    /** Its subscriptions have changed, though not by a packet of its own. */
-    void subscriptionsChanged();
 
     /** Takes no more PUBLISH packets, and ends the connection once those before are acknowledged. */
     void drain();

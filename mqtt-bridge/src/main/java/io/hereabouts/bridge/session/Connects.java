@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.schemas.avro.SessionClaim;
@@ -35,7 +34,6 @@ final class Connects {
         Session session;
 
         boolean resumed;
-        boolean prepared;
         boolean stored;
 
         /** The claim that it has waited for. */
@@ -51,7 +49,6 @@ final class Connects {
     private final EdgeContext edge;
     private final SessionCoordinator sessions;
     private final Subscriptions subscriptions;
-    private final Broker broker;
     private final BooleanSupplier kafkaDown;
     private final Map<String, Pending> pending = new LinkedHashMap<>();
 
@@ -59,12 +56,10 @@ final class Connects {
             EdgeContext edge,
             SessionCoordinator sessions,
             Subscriptions subscriptions,
-            Broker broker,
             BooleanSupplier kafkaDown) {
         this.edge = edge;
         this.sessions = sessions;
         this.subscriptions = subscriptions;
-        this.broker = broker;
         this.kafkaDown = kafkaDown;
     }
 
@@ -180,28 +175,14 @@ final class Connects {
         sessions.states.attach(own, taken, next.connection);
         own.written.connectWaiter = () -> {
             next.stored = true;
-            if (taken.isPersistent() && taken.connection != null) {
-                broker.mark(own.client);
-            }
             sessions.advance(own.client);
         };
-        EdgeLoop.watch(broker.prepare(
-                        own.client,
-                        !next.resumed && request.brokerHasSession(),
-                        subscriptions.table().ofClient(own.client))
-                .thenRunAsync(
-                        () -> {
-                            next.prepared = true;
-                            sessions.advance(own.client);
-                        },
-                        edge.loop()));
+        awaitStored(next, own, taken);
     }
 
     private boolean isResumable(Session session, ClientConnection.Request request) {
-        // the broker has had a session that was served here, so another extension has ended it
-        boolean wasEnded = session.isKnownToBroker && !request.brokerHasSession();
         return !request.cleanStart()
-                && !wasEnded
+                
                 && !session.isExpired(edge.now())
                 && session.aclDigest.equals(request.identity().aclDigest());
     }
@@ -216,15 +197,14 @@ final class Connects {
                 refuseWill(next.connection);
                 sessions.states.detach(own, session, false, session.expirySeconds);
             }
-        } else if (next.prepared
-                && (hurries || (next.stored && (!session.movedHere || subscriptions.areSettled(own.client))))) {
+        } else if (hurries || (next.stored && (!session.movedHere || subscriptions.areSettled(own.client)))) {
             pending.remove(own.client);
             sessions.states.online(own, session, next.connection, next.resumed);
         }
     }
 
     private static boolean needsKafka(ClientConnection.Request request) {
-        return request.will() != null && request.will().entity().isPresent();
+        return request.will() != null;
     }
 
     private static void refuseUser(ClientConnection connection) {

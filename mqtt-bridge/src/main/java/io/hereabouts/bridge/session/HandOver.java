@@ -3,7 +3,6 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.session.OwnClaim.Phase;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.kafka.StoredClaim;
-import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,7 +33,6 @@ final class HandOver {
     private final Map<String, OwnClaim> claims;
     private final SessionStates states;
     private final SessionWriter writer;
-    private final Broker broker;
 
     /** The clients whose claims wait for something other than a record. */
     private final Set<String> waiting = new LinkedHashSet<>();
@@ -43,12 +41,11 @@ final class HandOver {
 
     /** @param claims of this edge by client; only this class changes it */
     HandOver(
-            EdgeContext edge, Map<String, OwnClaim> claims, SessionStates states, SessionWriter writer, Broker broker) {
+            EdgeContext edge, Map<String, OwnClaim> claims, SessionStates states, SessionWriter writer) {
         this.edge = edge;
         this.claims = claims;
         this.states = states;
         this.writer = writer;
-        this.broker = broker;
     }
 
     /** Claims a client id that this edge has no claim of. */
@@ -121,7 +118,7 @@ final class HandOver {
         if (own.phase != Phase.RELEASING) {
             StoredClaim successor = stored == null ? null : successor(stored);
             if (stored == null || own.isVoid || successor != null) {
-                lose(own, stored == null, successor);
+                lose(own, stored == null);
             }
         }
         if (own.phase == Phase.ACQUIRING) {
@@ -167,7 +164,7 @@ final class HandOver {
     }
 
     /** @param deleted whether the claim is deleted already, by somebody who has dealt with its wills */
-    private void lose(OwnClaim own, boolean deleted, @Nullable StoredClaim successor) {
+    private void lose(OwnClaim own, boolean deleted) {
         own.phase = Phase.RELEASING;
         Session session = own.session;
         if (deleted) {
@@ -176,24 +173,18 @@ final class HandOver {
         if (session == null) {
             return;
         }
-        boolean resumed =
-                !own.isVoid && (successor == null || !successor.claim().getCleanStart());
         ClientConnection connection = session.connection;
         if (connection != null) {
             String to = edge.registry()
                     .owner(own.client)
                     .map(owner -> "edge " + owner.edge())
                     .orElse("another edge");
-            edge.metrics().refused("connection", own.isVoid ? "takeover" : "taken_over");
-            connection.takenOver(
+            connection.takenOver(own.isVoid ? "takeover" : "taken_over", 
                     own.isVoid ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SESSION_TAKEN_OVER,
-                    own.isVoid ? "the client id belongs to another user" : "the client has connected to " + to,
-                    resumed && session.isPersistent());
+                    own.isVoid ? "the client id belongs to another user" : "the client has connected to " + to);
             states.detach(own, session, false, session.expirySeconds);
         }
         if (session.isPersistent()) {
-            broker.endSession(own.client, resumed)
-                    .thenAccept(messages -> edge.metrics().dropped(DropReason.SESSION_MOVED, 1, messages));
             session.received.freeze();
             states.wills.suspend(own.client);
         }

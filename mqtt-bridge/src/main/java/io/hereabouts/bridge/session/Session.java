@@ -27,8 +27,6 @@ final class Session {
 
     boolean movedHere;
 
-    /** Whether a client has been served in it by this run of the broker. */
-    boolean isKnownToBroker;
 
     Session(Outbox outbox, ReceivedPublishes received, String aclDigest) {
         this.outbox = outbox;

@@ -3,14 +3,12 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.runtime.SessionTable.Abort;
-import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.SessionRegistry;
 import io.hereabouts.schemas.kafka.StoredClaim;
-import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -49,7 +47,6 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     private final EdgeContext edge;
     private final Sessions.Features features;
     private final BooleanSupplier kafkaDown;
-    private final Broker broker;
     private final Connects connects;
     private final Adoption adoption;
     private final Deque<Waiter> waiters = new ArrayDeque<>();
@@ -58,7 +55,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     private boolean draining;
 
     SessionCoordinator(
-            EdgeContext edge, Sessions.Features features, SessionLog log, Broker broker, BooleanSupplier kafkaDown) {
+            EdgeContext edge, Sessions.Features features, SessionLog log, BooleanSupplier kafkaDown) {
         Wills wills = new Wills(
                 will -> features.wills()
                         .publish(will.at(features.table()
@@ -70,12 +67,11 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
                 features.table(), features.subscriptions().table(), features.deliveries(), wills, edge.registry());
         this.edge = edge;
         this.features = features;
-        this.broker = broker;
         this.kafkaDown = kafkaDown;
         this.writer = new SessionWriter(edge, log, encoder, features.deliveries(), features.shared(), this);
         this.states = new SessionStates(edge, features, wills, writer);
-        this.handOver = new HandOver(edge, claims, states, writer, broker);
-        this.connects = new Connects(edge, this, features.subscriptions(), broker, kafkaDown);
+        this.handOver = new HandOver(edge, claims, states, writer);
+        this.connects = new Connects(edge, this, features.subscriptions(), kafkaDown);
         this.adoption = new Adoption(edge);
         this.transfer = new SessionTransfer(edge, this, features);
     }
@@ -240,17 +236,6 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         return stored;
     }
 
-    @Override
-    public void replaced(Subscription before) {
-        String client = before.client();
-        List<Subscription> now = List.copyOf(features.subscriptions().table().ofClient(client));
-        if (now.stream().noneMatch(each -> each.brokerFilter().equals(before.brokerFilter()))) {
-            broker.unsubscribe(client, List.of(before));
-        }
-        session(client)
-                .map(session -> session.connection)
-                .ifPresentOrElse(ClientConnection::subscriptionsChanged, () -> broker.prepare(client, false, now));
-    }
 
     /** To be called every {@link EdgeRuntime#TICK}. */
     void tick() {
@@ -332,15 +317,10 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
 
     private void endSession(OwnClaim own, @Nullable ClientConnection connection, ReasonCode code, String reason) {
         if (connection != null) {
-            connection.takenOver(code, reason, false);
+            connection.disconnect(code, reason);
             close(connection, false, 0);
         }
         states.end(own);
-        // A connection that waits for its CONNACK clears the broker's session itself, and must not be disconnected.
-        if (connects.of(own.client).isEmpty()) {
-            broker.endSession(own.client, false)
-                    .thenAccept(messages -> edge.metrics().dropped(DropReason.SESSION_ENDED, 1, messages));
-        }
     }
 
     @Override

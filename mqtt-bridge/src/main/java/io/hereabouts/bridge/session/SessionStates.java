@@ -190,7 +190,6 @@ final class SessionStates {
     void online(OwnClaim own, Session session, ClientConnection connection, boolean sessionPresent) {
         boolean restored = session.restored;
         session.online = true;
-        session.isKnownToBroker = true;
         session.restored = false;
         session.movedHere = false;
         if (wills.accepted(own.client)) {

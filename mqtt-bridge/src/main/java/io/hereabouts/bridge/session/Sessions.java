@@ -5,7 +5,6 @@ import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.runtime.SessionTable;
@@ -53,34 +52,23 @@ public final class Sessions {
 
     /**
      * Returns when the sessions of an earlier run are restored.
-     *
-     * @param isNew whether Kafka had no lease of the edge
      */
     public Sessions(
             EdgeRuntime runtime,
             SessionStore topic,
             Features features,
-            Broker broker,
-            BooleanSupplier kafkaDown,
-            boolean isNew) {
+            BooleanSupplier kafkaDown) {
         EdgeConfig config = runtime.config();
         EdgeContext edge = new EdgeContext(
                 topic.peers(), runtime.runId(), runtime.loop(), runtime.clock(), runtime.metrics(), config.timing());
         this.runtime = runtime;
         this.kafkaDown = kafkaDown;
-        this.sessions = new SessionCoordinator(edge, features, topic.openWriter(), broker, kafkaDown);
+        this.sessions = new SessionCoordinator(edge, features, topic.openWriter(), kafkaDown);
         runtime.onFenced(sessions.writer::abandon);
         CompletableFuture.runAsync(sessions::recover, runtime.loop()).join();
         topic.follow(sessions::read);
         runtime.own(this::stop);
 
-        var recovery = new BrokerRecovery(
-                edge,
-                sessions,
-                features.subscriptions(),
-                broker,
-                config.mqtt().security().isPresent());
-        runtime.beforeClients(() -> Futures.await(recovery.run(isNew), START_TIMEOUT, "reconcile HiveMQ's sessions"));
         runtime.every(EdgeRuntime.TICK, sessions::tick);
         runtime.every(Peers.ROUND, sessions::endRound);
         runtime.beforeClose(this::drain);

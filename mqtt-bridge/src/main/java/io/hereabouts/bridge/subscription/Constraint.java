@@ -135,10 +135,6 @@ public record Constraint(@Nullable Name id, NeighborhoodId neighborhood, String 
         return properties;
     }
 
-    /** Whether it has nothing but a content filter, so that messages without entity and location can match. */
-    public boolean isContentOnly() {
-        return contentFilter() != null && geofence() == null && descriptor.isEmpty();
-    }
 
     /** Whether it was subscribed by a prefix of the topic filter, which its copies have before their topic names. */
     public boolean isByTopic() {

@@ -14,12 +14,8 @@ final class PendingSubscription {
 
     /** Notified exactly once; it must not call back. */
     public interface Outcome {
-        /**
-         * The broker may store the subscription; {@link Subscriptions#commit} follows before the SUBACK.
-         *
-         * @param warning for the reason string of the SUBACK; empty if there is nothing to say
-         */
-        void ready(String warning);
+        /** The interest is active. {@link Subscriptions#commit} or {@link Subscriptions#abort} has to follow. */
+        void ready();
 
         /** Nothing is left behind. */
         void refused(ReasonCode reasonCode, String reason);

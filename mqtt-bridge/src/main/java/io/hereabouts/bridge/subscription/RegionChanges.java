@@ -75,7 +75,7 @@ final class RegionChanges {
         PendingSubscription pending =
                 subscriptions.begin(served, clock.millis(), timeoutMillis, new PendingSubscription.Outcome() {
                     @Override
-                    public void ready(String warning) {
+                    public void ready() {
                         active.complete(null);
                     }
 

@@ -34,10 +34,6 @@ public record Subscription(
      */
     public record Options(
             int qos, boolean noLocal, boolean retainAsPublished, int retainHandling, @Nullable Integer identifier) {
-        /** The same with no higher QoS than this. */
-        public Options atMost(int maxQos) {
-            return new Options(Math.min(qos, maxQos), noLocal, retainAsPublished, retainHandling, identifier);
-        }
     }
 
     /** What makes a subscription replace another. */
@@ -62,18 +58,11 @@ public record Subscription(
         return constraint.neighborhood();
     }
 
-    /** Whether it is not a plain MQTT subscription. Then its SUBACK means that it is active. */
+    /** Whether it is not a plain MQTT subscription. */
     public boolean isConstrained() {
         return constraint.id() != null;
     }
 
-    /**
-     * Whether the broker keeps it under a {@linkplain HiddenTopics hidden topic filter}, so that only the edge delivers
-     * to it.
-     */
-    public boolean isHidden() {
-        return isConstrained() && !constraint.isContentOnly();
-    }
 
     /** False for a plain subscription to topics that begin with {@code $}: no publication is routed to it. */
     public boolean isRouted() {
@@ -137,12 +126,6 @@ public record Subscription(
                 && (!isShared() || topicFilter.equals(other.topicFilter));
     }
 
-    /** The topic filter under which the broker keeps it. */
-    public String brokerFilter() {
-        return isHidden()
-                ? HiddenTopics.hide(client, share, name().orElseThrow(), topicFilter.value())
-                : new SubscribedFilter(groupName(), topicFilter).text();
-    }
 
     /** What this edge asks of the resolver so that the subscription is served. */
     public Interest interest(EdgeId edge) {

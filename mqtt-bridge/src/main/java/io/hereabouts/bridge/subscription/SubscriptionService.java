@@ -4,29 +4,26 @@ import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.subscription.PendingFilter.Verdict;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Executes SUBSCRIBE, UNSUBSCRIBE and moves on the edge's thread. Thread-safe, unless a method says otherwise; nothing
  * blocks. */
 public final class SubscriptionService {
 
-    /** How long the SUBACK of a plain subscription waits for resolver and routers. */
-    private static final Duration PLAIN_TIMEOUT = Duration.ofSeconds(2);
+    /** Each change of a neighborhood's status is compared with each of the client's topic filters for such topics. */
+    private static final int MAX_DOLLAR_FILTERS = 100;
 
     /** The sessions that subscriptions belong to. Called on the edge's thread. */
     public interface Storage {
@@ -39,32 +36,25 @@ public final class SubscriptionService {
         /** Completes when Kafka has the client's session as it is now, or does not answer in time. */
         CompletableFuture<Void> store(String client);
 
-        /** The edge has replaced this subscription by itself, so that the broker's topic filters have to follow. */
-        void replaced(Subscription before);
     }
 
     private final EdgeRuntime runtime;
-    private final BooleanSupplier kafkaDown;
     private final Subscriptions subscriptions;
     private final Storage sessions;
     private final List<SubscriptionListener> listeners;
     private final RegionChanges regions;
 
-    /** What the SUBSCRIBE that is being acknowledged has to wait for. */
-    private final List<CompletableFuture<Void>> beforeSuback = new ArrayList<>();
 
     /** The clients whose locations have changed since their sessions were last stored for that. */
     private final Set<String> moved = new HashSet<>();
 
     public SubscriptionService(
             EdgeRuntime runtime,
-            BooleanSupplier kafkaDown,
             Subscriptions subscriptions,
             Storage sessions,
             List<SubscriptionListener> listeners) {
         this.sessions = sessions;
         this.runtime = runtime;
-        this.kafkaDown = kafkaDown;
         this.subscriptions = subscriptions;
         this.listeners = List.copyOf(listeners);
         // before the publisher's acknowledgement times out
@@ -132,65 +122,43 @@ public final class SubscriptionService {
     }
 
     /**
-     * Begins a subscription. It is granted when it is active; a plain one after two seconds at the latest, unless
-     * its session is catching up, and at once while Kafka is known to be down.
+     * Executes the subscriptions of one SUBSCRIBE. Each is granted when it is active, and refused if that takes longer
+     * than {@code edge.subscribe-timeout}.
      *
-     * @param timeout after which one with a constraint is refused
+     * @param suback receives a verdict for each subscription, on the edge loop, when the session is stored. It is not
+     *     called if the connection has ended before the SUBSCRIBE began.
      */
-    public PendingFilter subscribe(Subscription wanted, long connection, Duration timeout) {
-        long plainMillis = kafkaDown.getAsBoolean() ? 0 : Math.min(timeout.toMillis(), PLAIN_TIMEOUT.toMillis());
-
-        CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-        // set by one task of the edge's thread, and read by a later one
-        AtomicReference<PendingSubscription> pending = new AtomicReference<>();
+    public void subscribe(String client, long connection, List<Subscription> wanted, Consumer<List<Verdict>> suback) {
         runtime.loop().execute(() -> {
-            if (sessions.isCurrent(wanted.client(), connection)) {
-                boolean waitsLong =
-                        wanted.isConstrained() || (plainMillis > 0 && subscriptions.isCatchingUp(wanted.client()));
-                long millis = waitsLong ? timeout.toMillis() : plainMillis;
-                pending.set(subscriptions.begin(wanted, runtime.now(), millis, completing(verdict)));
-            } else {
-                verdict.complete(new Verdict(ReasonCode.QUOTA_EXCEEDED, "the client is gone"));
+            if (sessions.isCurrent(client, connection)) {
+                Set<Subscription.Key> dollarFilters = new HashSet<>();
+                table().unroutedOf(client).forEach(served -> dollarFilters.add(served.key()));
+                List<Attempt> attempts = new ArrayList<>();
+                wanted.forEach(each -> attempts.add(beginWithinLimit(each, dollarFilters)));
+                whenDecided(attempts, () -> commit(attempts, suback));
             }
         });
-        return new PendingFilter(verdict, Optional.of(stored -> finish(pending.get(), stored)));
     }
 
-    /**
-     * Gives a subscription another constraint of the same name, as a SUBSCRIBE would; its client may be offline. For
-     * the edge's thread, where the result completes, too. Changes nothing if the subscription is replaced or removed
-     * first.
-     */
-    public CompletableFuture<Verdict> replace(Subscription served, Constraint wanted) {
+    /** @param pending null if the subscription was refused before it began */
+    private record Attempt(@Nullable PendingSubscription pending, CompletableFuture<Verdict> verdict) {}
+
+    private Attempt beginWithinLimit(Subscription wanted, Set<Subscription.Key> dollarFilters) {
+        if (wanted.isRouted() || !dollarFilters.add(wanted.key()) || dollarFilters.size() <= MAX_DOLLAR_FILTERS) {
+            return begin(wanted);
+        }
+        dollarFilters.remove(wanted.key());
+        runtime.metrics().refused("subscribe", "many_status_filters");
+        String reason = wanted.topicFilter().value() + ": a client has at most " + MAX_DOLLAR_FILTERS + " topic filters for topics that begin with '$'";
+        return new Attempt(null, CompletableFuture.completedFuture(new Verdict(ReasonCode.QUOTA_EXCEEDED, reason)));
+    }
+
+    private Attempt begin(Subscription wanted) {
         CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-        PendingSubscription pending = subscriptions.begin(
-                served.with(wanted),
-                runtime.now(),
-                runtime.config().timing().subscribeTimeout().toMillis(),
-                completing(verdict));
-        PendingFilter filter = new PendingFilter(verdict, Optional.of(stored -> finish(pending, stored)));
-        return verdict.thenCompose(decided -> {
-            CompletableFuture<Verdict> done = new CompletableFuture<>();
-            acknowledge(served.client(), List.of(filter), index -> served.equals(table().get(served.key())), () -> {
-                sessions.replaced(served);
-                done.complete(decided);
-            });
-            return done;
-        });
-    }
-
-    /** Makes a subscription match nothing, at once. For the edge's thread. */
-    public void suspend(Subscription served) {
-        subscriptions.restore(served.with(served.constraint().suspended()), runtime.now());
-        sessions.replaced(served);
-        var unused = sessions.store(served.client());
-    }
-
-    private PendingSubscription.Outcome completing(CompletableFuture<Verdict> verdict) {
-        return new PendingSubscription.Outcome() {
+        var outcome = new PendingSubscription.Outcome() {
             @Override
-            public void ready(String warning) {
-                verdict.complete(new Verdict(ReasonCode.SUCCESS, warning));
+            public void ready() {
+                verdict.complete(Verdict.GRANTED);
             }
 
             @Override
@@ -199,60 +167,79 @@ public final class SubscriptionService {
                 verdict.complete(new Verdict(code, reason));
             }
         };
+        long timeout = runtime.config().timing().subscribeTimeout().toMillis();
+        return new Attempt(subscriptions.begin(wanted, runtime.now(), timeout, outcome), verdict);
     }
 
-    private Runnable finish(@Nullable PendingSubscription pending, boolean stored) {
-        if (pending == null) {
-            return () -> {};
-        }
-        Subscription wanted = pending.wanted();
-        Subscription replaced = subscriptions.table().get(wanted.key());
-        if (!stored) {
-            subscriptions.abort(pending, "HiveMQ has refused the subscription");
-        }
+    /** The task runs separately on the edge loop, because an outcome must not call back into {@link Subscriptions}. */
+    private void whenDecided(List<Attempt> attempts, Runnable task) {
+        var verdicts = attempts.stream().map(Attempt::verdict).toArray(CompletableFuture<?>[]::new);
+        EdgeLoop.watch(CompletableFuture.allOf(verdicts).thenRunAsync(task, runtime.loop()));
+    }
+
+    /** Serves the subscriptions that were granted, stores the session, and then reports the verdicts. */
+    private void commit(List<Attempt> attempts, Consumer<List<Verdict>> suback) {
+        List<CompletableFuture<Void>> beforeSuback = new ArrayList<>();
         List<Runnable> afterSuback = new ArrayList<>();
-        if (subscriptions.commit(pending)) {
-            // its area may have changed meanwhile
-            if (wanted.changesRegion()) {
-                beforeSuback.add(regions.follow(List.of(wanted)));
+        for (Attempt attempt : attempts) {
+            if (attempt.pending() != null) {
+                serve(attempt.pending(), beforeSuback, afterSuback);
             }
-            listeners.forEach(listener -> listener.subscribed(wanted, replaced, afterSuback::add));
         }
-        return () -> {
-            Subscription served = subscriptions.table().get(wanted.key());
-            if (served != null
-                    && served.options().equals(wanted.options())
-                    && served.constraint().demandsSame(wanted.constraint())) {
-                afterSuback.forEach(Runnable::run);
+        // A change of region that fails is retried later, so it does not fail the SUBSCRIBE.
+        EdgeLoop.watch(CompletableFuture.allOf(beforeSuback.toArray(CompletableFuture<?>[]::new)).handle((done, failure) -> {
+            suback.accept(attempts.stream().map(each -> each.verdict().join()).toList());
+            afterSuback.forEach(Runnable::run);
+            listeners.forEach(SubscriptionListener::acknowledged);
+            return null;
+        }));
+    }
+
+    private void serve(PendingSubscription pending, List<CompletableFuture<Void>> beforeSuback, List<Runnable> afterSuback) {
+        Subscription wanted = pending.wanted();
+        Subscription replaced = table().get(wanted.key());
+        if (!subscriptions.commit(pending)) {
+            return;
+        }
+        // The area of the geofence may have changed while the subscription was pending.
+        if (wanted.changesRegion()) {
+            beforeSuback.add(regions.follow(List.of(wanted)));
+        }
+        Executor ifStillServed = task -> afterSuback.add(() -> {
+            Subscription served = table().get(wanted.key());
+            if (served != null && served.options().equals(wanted.options()) && served.constraint().demandsSame(wanted.constraint())) {
+                task.run();
             }
-        };
+        });
+        listeners.forEach(listener -> listener.subscribed(wanted, replaced, ifStillServed));
+        beforeSuback.add(sessions.store(wanted.client()));
     }
 
     /**
-     * Applies the broker's answer to a SUBSCRIBE, and stores the session.
-     *
-     * @param stored whether the broker has stored the topic filter at an index
-     * @param sendSuback run on the edge's thread afterwards
+     * Gives a subscription another constraint of the same name, as a SUBSCRIBE would; its client may be offline. For
+     * the edge's thread, where the result completes, too. Changes nothing if the subscription is replaced or removed
+     * first.
      */
-    public void acknowledge(String client, List<PendingFilter> filters, IntPredicate stored, Runnable sendSuback) {
-        runtime.loop().execute(() -> {
-            List<Runnable> notifications = new ArrayList<>();
-            for (int i = 0; i < filters.size(); i++) {
-                boolean granted = stored.test(i);
-                filters.get(i).finish().ifPresent(finish -> notifications.add(finish.apply(granted)));
+    public CompletableFuture<Verdict> replace(Subscription served, Constraint wanted) {
+        Attempt attempt = begin(served.with(wanted));
+        CompletableFuture<Verdict> done = new CompletableFuture<>();
+        whenDecided(List.of(attempt), () -> {
+            if (!served.equals(table().get(served.key()))) {
+                subscriptions.abort(Objects.requireNonNull(attempt.pending()), "the subscription has changed");
             }
-            beforeSuback.add(sessions.store(client));
-            var ready = CompletableFuture.allOf(beforeSuback.toArray(CompletableFuture<?>[]::new));
-            beforeSuback.clear();
-            // a change of region that has failed is retried
-            EdgeLoop.watch(ready.handle((done, failure) -> {
-                sendSuback.run();
-                notifications.forEach(Runnable::run);
-                listeners.forEach(SubscriptionListener::acknowledged);
-                return null;
-            }));
+            commit(List.of(attempt), verdicts -> done.complete(verdicts.get(0)));
         });
+        return done;
     }
+
+    /** Makes a subscription match nothing, at once. For the edge's thread. */
+    public void suspend(Subscription served) {
+        subscriptions.restore(served.with(served.constraint().suspended()), runtime.now());
+        var unused = sessions.store(served.client());
+    }
+
+
+
 
     /**
      * Removes subscriptions of a client, and stores its session; completes with those that it had.
@@ -267,7 +254,7 @@ public final class SubscriptionService {
                         .filter(s -> sessions.isCurrent(client, connection))
                         .filter(s -> filters.contains(s.subscribed().text()))
                         .filter(s -> names.isEmpty()
-                                || HiddenTopics.isStatus(s.filter().text())
+                                || SystemTopics.isStatus(s.filter().text())
                                 || names.contains(s.name().orElse("")))
                         .map(Subscription::key)
                         .toList()))

@@ -112,6 +112,7 @@ public final class SubscriptionTable {
         } else {
             unlink(previous);
         }
+        account(subscription, 1);
         if (!subscription.isRouted()) {
             unrouted.computeIfAbsent(subscription.client(), client -> new LinkedHashSet<>())
                     .add(subscription);
@@ -119,7 +120,6 @@ public final class SubscriptionTable {
         }
         byHandle.computeIfAbsent(handles.applyAsLong(subscription), h -> new OfHandle())
                 .add(subscription, areaOf(subscription));
-        account(subscription, 1);
         notifyListeners(previous, subscription);
         Geofence geofence = subscription.constraint().geofence();
         if (geofence instanceof Geofence.Around) {
@@ -297,10 +297,6 @@ public final class SubscriptionTable {
         return bytesOf.getOrDefault(client, 0L);
     }
 
-    /** Whether one of the client's subscriptions passes the test. */
-    public boolean anyOf(String client, Predicate<Subscription> test) {
-        return byClient.getOrDefault(client, Map.of()).values().stream().anyMatch(test);
-    }
 
     private void account(Subscription subscription, int sign) {
         long delta = sign * subscription.bytes();
@@ -343,11 +339,11 @@ public final class SubscriptionTable {
     }
 
     private void unlink(Subscription subscription) {
+        account(subscription, -1);
         if (!subscription.isRouted()) {
             remove(unrouted, subscription.client(), subscription);
             return;
         }
-        account(subscription, -1);
         remove(shared, subscription.neighborhood(), subscription);
         remove(around, subscription.client(), subscription);
         subscription.constraint().resolvedAreas().keySet().forEach(id -> remove(ofResolvedArea, id, subscription));

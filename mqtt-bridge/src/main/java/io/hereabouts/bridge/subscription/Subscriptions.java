@@ -25,10 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes subscriptions active, and replaces an old one only when the new one is ready. The steps of a SUBSCRIBE are:
- * interest requested → resolved, and applied by every partition that the resolver named → subscription stored by the
- * broker → served in place of the old one, whose interest is released. If a step fails, those before it are rolled
- * back, so that a refused replacement leaves the old subscription whole. A plain subscription is granted even if its
- * interest is not active in time, because the broker serves it with messages without an entity meanwhile.
+ * interest requested → resolved, and applied by every partition that the resolver named →
+ * served in place of the old one, whose interest is released. If a step fails, those before it are rolled
+ * back, so that a refused replacement leaves the old subscription whole.
  *
  * <p>A session that is catching up gets no new interest before it has: its old edge has nothing for that one, and its
  * watermarks would drop what this edge has.
@@ -91,8 +90,7 @@ public final class Subscriptions {
     /**
      * Begins to make a subscription active.
      *
-     * @param timeoutMillis after which it is refused or, if it is plain, granted all the same; 0 to grant a plain one
-     *     at once, because Kafka does not answer
+     * @param timeoutMillis after which the subscription is refused
      */
     public PendingSubscription begin(
             Subscription wanted, long now, long timeoutMillis, PendingSubscription.Outcome outcome) {
@@ -104,15 +102,12 @@ public final class Subscriptions {
         if (full.isPresent()) {
             refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, full.get());
         } else if (!wanted.isRouted()) {
-            ready(pendingSubscription, "");
+            ready(pendingSubscription);
         } else {
             awaitAreas(
                     pendingSubscription,
                     wanted.constraint().resolvedAreas().entrySet().iterator(),
                     now);
-            if (timeoutMillis == 0 && !wanted.isConstrained()) {
-                grantInactive(pendingSubscription, "Kafka does not answer");
-            }
         }
         return pendingSubscription;
     }
@@ -146,7 +141,7 @@ public final class Subscriptions {
 
     /** The interest by which this edge learns an area; nothing is routed for it. */
     private Interest areaInterest(NeighborhoodId id) {
-        return new Interest(id, HiddenTopics.ACCESS, edge);
+        return new Interest(id, SystemTopics.ACCESS, edge);
     }
 
     /** Returns the limit that the subscription would exceed; empty if its memory is reserved. */
@@ -206,11 +201,9 @@ public final class Subscriptions {
 
             @Override
             public void refused(ReasonCode reasonCode, String reason) {
-                if (pendingSubscription.wanted.isConstrained()) {
+                
                     refuse(pendingSubscription, reasonCode, disclosed(pendingSubscription, reason));
-                } else {
-                    grantInactive(pendingSubscription, reason);
-                }
+                
             }
         };
         pendingSubscription.interests.add(interest);
@@ -232,7 +225,7 @@ public final class Subscriptions {
     }
 
     /**
-     * The broker has stored the subscription and is about to send the SUBACK: from now on it is served.
+     * Serves a subscription that is ready, in place of the one with the same key.
      *
      * @return false if it was taken back meanwhile
      */
@@ -317,9 +310,6 @@ public final class Subscriptions {
         return interests.contains(areaInterest(id));
     }
 
-    boolean isCatchingUp(String client) {
-        return sessions.isCatchingUp(client);
-    }
 
     /** Whether the interest is held or asked for. */
     boolean holds(Interest interest) {
@@ -337,7 +327,7 @@ public final class Subscriptions {
      */
     public void hold(Set<NeighborhoodDescriptor> neighborhoods, long now) {
         Map<Interest, String> next = new LinkedHashMap<>();
-        neighborhoods.forEach(n -> next.put(new Interest(n.id(), HiddenTopics.ACCESS, edge), n.canonicalText()));
+        neighborhoods.forEach(n -> next.put(new Interest(n.id(), SystemTopics.ACCESS, edge), n.canonicalText()));
         next.forEach((interest, descriptor) -> {
             if (held.add(interest)) {
                 interests.acquire(interest, descriptor, now, null);
@@ -423,15 +413,13 @@ public final class Subscriptions {
                 String waiting = pendingSubscription.state == State.ACTIVE
                         ? "the session is catching up"
                         : disclosed(pendingSubscription, interests.waitingFor(pendingSubscription.awaited()));
-                if (pendingSubscription.wanted.isConstrained()) {
+                
                     refuse(
                             pendingSubscription,
                             ReasonCode.QUOTA_EXCEEDED,
                             (pendingSubscription.wanted.neighborhood().hasMembers() ? "neighborhood" : "subscription")
                                     + " not active after " + pendingSubscription.timeout + " ms: " + waiting);
-                } else {
-                    grantInactive(pendingSubscription, waiting);
-                }
+                
             }
         }
     }
@@ -520,23 +508,17 @@ public final class Subscriptions {
         Subscription wanted = pendingSubscription.wanted;
         Subscription present = table.get(wanted.key());
         if (!sessions.isCatchingUp(wanted.client()) || (present != null && present.isServedAs(wanted))) {
-            ready(pendingSubscription, "");
+            ready(pendingSubscription);
         } else {
             pendingSubscription.state = State.ACTIVE;
         }
     }
 
-    private void grantInactive(PendingSubscription plain, String cause) {
-        if (plain.state == State.REQUESTED || plain.state == State.ACTIVE) {
-            interests.stopWaiting(plain.awaited(), plain.waiter);
-            ready(plain, plain.wanted.filter() + " is not active yet for publications with an entity: " + cause);
-        }
-    }
 
-    private void ready(PendingSubscription pendingSubscription, String warning) {
+    private void ready(PendingSubscription pendingSubscription) {
         if (pendingSubscription.state != State.DONE) {
             pendingSubscription.state = State.READY;
-            pendingSubscription.outcome.ready(warning);
+            pendingSubscription.outcome.ready();
         }
     }
 

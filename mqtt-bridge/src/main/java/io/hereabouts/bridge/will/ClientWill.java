@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is to be published when a connection is lost.
  *
- * @param key in {@code publications}: the entity, or {@link Keys#withoutEntity}
+ * @param key in {@code publications}: the entity, or {@link Keys#ofPublisher}
  * @param publication what a PUBLISH of the client would be; it keeps its publication id
  * @param delaySeconds how long to wait for the client to resume its session
  * @param bytes about how much memory it takes
@@ -85,7 +85,6 @@ public record ClientWill(
         return Framing.encode(new Will(key, delaySeconds, ByteBuffer.wrap(Framing.encode(publication))));
     }
 
-    /** Empty for a will that is located, fenced or on a topic of {@code bridge.topics}. */
     public Optional<EntityId> entity() {
         return Keys.isEntity(key) ? Optional.of(EntityId.of(key)) : Optional.empty();
     }

@@ -30,7 +30,6 @@ class EdgeConfigTest {
         assertThat(config.queues().window()).isEqualTo(1_000);
         assertThat(config.queues().messages()).isEqualTo(100_000);
         assertThat(config.queues().bytes()).isEqualTo(64L << 20);
-        assertThat(config.isBrokerPersistent()).isFalse();
         assertThat(config.publish().retainedBytes()).isEqualTo(64L << 20);
     }
 
@@ -48,8 +47,7 @@ class EdgeConfigTest {
         return EdgeConfig.of(
                 EdgeId.of("e"),
                 Settings.load(Optional.empty(), Map.of(key, value), Map.of()),
-                KafkaConnection.to("localhost:9092"),
-                Optional.empty());
+                KafkaConnection.to("localhost:9092"));
     }
 
     @Test
@@ -67,7 +65,6 @@ class EdgeConfigTest {
                         .queueBytes(-1)
                         .bufferBytes(-1)
                         .qos0Bytes(0)
-                        .maxPayload(0)
                         .maxPacket(0)
                         .retainedBytes(-1)
                         .descriptors(large)

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OutboxTest {
 
-    private static final int FIRST = Outbox.FIRST_PACKET_ID;
+    private static final int FIRST = 1;
     private static final int LARGE = 600_000;
 
     private final Deque<Runnable> storing = new ArrayDeque<>();
@@ -170,17 +170,6 @@ class OutboxTest {
         assertThat(edge.dropped(DropReason.RETENTION)).isEqualTo(2);
     }
 
-    @Test
-    void shouldCountWhatAnotherExtensionPrevents() {
-        connect(1);
-        offer(1, "a", "b");
-
-        acknowledge(Acknowledgement.Kind.PREVENTED, FIRST);
-
-        assertThat(link.take()).containsExactly("a", "b");
-        assertThat(edge.dropped(DropReason.PREVENTED)).isEqualTo(1);
-        assertThat(edge.count("delivered")).isZero();
-    }
 
     @ParameterizedTest
     @CsvSource({"false, a, b", "true, c, d"})

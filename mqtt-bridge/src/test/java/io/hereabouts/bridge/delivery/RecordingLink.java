@@ -47,20 +47,10 @@ public final class RecordingLink implements Link {
         }
     }
 
-    @Override
-    public boolean wantsEventTimes() {
-        return false;
-    }
 
-    @Override
-    public int receiveMaximum() {
-        return receiveMaximum;
-    }
+@Override
+public Options options() { return new Options(receiveMaximum, maxPacketBytes, false); }
 
-    @Override
-    public long maxPacketBytes() {
-        return maxPacketBytes;
-    }
 
     @Override
     public void send(List<Outbound> batch, @Nullable Runnable written) {

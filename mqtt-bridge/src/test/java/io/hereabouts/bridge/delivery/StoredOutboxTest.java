@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** With {@link CopyQueue} and {@link Page}. */
 class StoredOutboxTest {
 
-    private static final int FIRST = Outbox.FIRST_PACKET_ID;
+    private static final int FIRST = 1;
     private static final EdgeId EDGE = OutboxFixture.EDGE;
 
     private final OutboxFixture edge = new OutboxFixture(config -> config);

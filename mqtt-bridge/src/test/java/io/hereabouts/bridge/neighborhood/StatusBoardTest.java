@@ -157,24 +157,8 @@ class StatusBoardTest {
         assertThat(told).isEmpty();
     }
 
-    @Test
-    void shouldTakeSoManyTopicFiltersOfAClientAndNoMore() {
-        board.resolved(status(1, 7));
-        serve("c", "air", "here");
-        for (int i = 0; i < StatusBoard.MAX_FILTERS; i++) {
-            want("c", TopicFilter.parse("$hereabouts/neighborhoods/" + i));
-        }
-
-        assertThat(board.maySubscribe("c", ALL, Set.of())).isFalse();
-        assertThat(board.maySubscribe("c", TopicFilter.parse("$hereabouts/neighborhoods/0"), Set.of()))
-                .isTrue();
-        assertThat(board.maySubscribe("d", ALL, Set.of())).isTrue();
-        board.changed(status(2, 8));
-        assertThat(told).isEmpty();
-    }
 
     private void want(String client, TopicFilter filter) {
-        assertThat(board.maySubscribe(client, filter, Set.of())).isTrue();
         table.put(toStatus(client, filter));
         board.subscribed(toStatus(client, filter));
     }

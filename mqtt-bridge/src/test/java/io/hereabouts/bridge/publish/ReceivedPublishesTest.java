@@ -73,8 +73,7 @@ class ReceivedPublishesTest {
     }
 
     @Test
-    void shouldNotWaitForStorageForASessionThatEndsWithItsConnectionOrAMessageOfTheBroker() {
-        received.acceptForBroker(1);
+    void shouldNotWaitForStorageForASessionThatEndsWithItsConnection() {
         assertThat(received.duplicate(1)).isPresent();
         assertThat(received.toList()).isEmpty();
         assertThat(received.release(1)).isCompleted();

@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.Options;
 
 /** A client with a persistent session that keeps the rules of MQTT 5, and records what it gets. */
 final class SimulatedClient {
@@ -135,8 +136,7 @@ final class SimulatedClient {
                     false,
                     3_600,
                     new Identity(null, null),
-                    new ClientWill("entity/0", will, WILL_DELAY_SECONDS, 0),
-                    true);
+                    new ClientWill("entity/0", will, WILL_DELAY_SECONDS, 0));
         }
 
         void close() {
@@ -157,8 +157,6 @@ final class SimulatedClient {
             return request;
         }
 
-        @Override
-        public void subscriptionsChanged() {}
 
         @Override
         public Remote remote() {
@@ -275,7 +273,7 @@ final class SimulatedClient {
         }
 
         @Override
-        public void takenOver(ReasonCode code, String reason, boolean resumed) {
+        public void takenOver(String tag, ReasonCode code, String reason) {
             assertThat(code).isEqualTo(ReasonCode.SESSION_TAKEN_OVER);
             disconnect(code, reason);
         }
@@ -285,19 +283,9 @@ final class SimulatedClient {
             disconnect(ReasonCode.SERVER_SHUTTING_DOWN, "");
         }
 
-        @Override
-        public int receiveMaximum() {
-            return receiveMaximum;
-        }
+@Override
+public Options options() { return new Options(receiveMaximum, Long.MAX_VALUE, false); }
 
-        @Override
-        public boolean wantsEventTimes() {
-            return false;
-        }
 
-        @Override
-        public long maxPacketBytes() {
-            return Long.MAX_VALUE;
-        }
     }
 }

@@ -18,7 +18,6 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.shared.WithoutGroups;
-import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
@@ -41,7 +40,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * One run of an edge: its real sessions, subscriptions and outboxes between simulated threads. Each thread is a queue of
  * which a step runs some tasks, so a crash can come between any two records, and any thread can fall behind.
  */
-final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests, Broker {
+final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
 
     final EdgeId id;
     final SessionCoordinator sessions;
@@ -117,7 +115,6 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests, Broker
                                 will.publication().getPublisher()),
                         List.of()),
                 entries -> entries.forEach(entry -> sessionWrites.add(() -> kafka.append(entry))),
-                this,
                 () -> false);
         sessions.recover();
         kafka.interests.stream()
@@ -263,26 +260,8 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests, Broker
         otherWrites.add(() -> kafka.withdraw(interest));
     }
 
-    @Override
-    public CompletionStage<Void> prepare(String client, boolean clear, List<Subscription> wanted) {
-        return CompletableFuture.completedStage(null);
-    }
 
-    @Override
-    public void mark(String client) {}
 
-    @Override
-    public CompletionStage<Integer> endSession(String client, boolean discardsWill) {
-        return CompletableFuture.completedStage(0);
-    }
 
-    @Override
-    public CompletionStage<List<LocalSession>> sessions() {
-        return CompletableFuture.completedStage(List.of());
-    }
 
-    @Override
-    public CompletionStage<Void> unsubscribe(String client, List<Subscription> unwanted) {
-        return CompletableFuture.completedStage(null);
-    }
 }

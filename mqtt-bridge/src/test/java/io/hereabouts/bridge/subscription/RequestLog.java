@@ -30,7 +30,7 @@ public final class RequestLog implements Subscriptions.Requests {
     public static Runnable begin(Subscriptions subscriptions, Subscription wanted) {
         PendingSubscription pending = subscriptions.begin(wanted, 0, 1_000, new PendingSubscription.Outcome() {
             @Override
-            public void ready(String warning) {}
+            public void ready() {}
 
             @Override
             public void refused(ReasonCode code, String reason) {}

@@ -17,7 +17,7 @@ public final class Subscribing {
         PendingSubscription pending =
                 subscriptions.begin(wanted, now, Integer.MAX_VALUE, new PendingSubscription.Outcome() {
                     @Override
-                    public void ready(String warning) {
+                    public void ready() {
                         ready.run();
                     }
 

@@ -66,7 +66,7 @@ class SubscriptionsSimulationTest {
                             TIMEOUT,
                             new PendingSubscription.Outcome() {
                                 @Override
-                                public void ready(String warning) {}
+                                public void ready() {}
 
                                 @Override
                                 public void refused(ReasonCode reasonCode, String reason) {}

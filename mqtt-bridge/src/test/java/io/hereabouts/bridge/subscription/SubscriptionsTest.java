@@ -35,8 +35,8 @@ class SubscriptionsTest {
     private PendingSubscription begin(Subscription wanted, long now) {
         return subscriptions.begin(wanted, now, TIMEOUT, new PendingSubscription.Outcome() {
             @Override
-            public void ready(String warning) {
-                log.add(("ready " + wanted.client() + " " + warning).strip());
+            public void ready() {
+                log.add("ready " + wanted.client());
             }
 
             @Override
@@ -105,16 +105,6 @@ class SubscriptionsTest {
         activate(wanted("c", "a/#", "id", "a"), 2);
         activate(shared("c", "h", "id"), 3);
         assertThat(subscriptions.table().size()).isEqualTo(3);
-        assertThat(subscriptions.table().ofClient("c").stream()
-                        .map(Subscription::brokerFilter)
-                        .distinct())
-                .hasSize(3)
-                .allMatch(filter -> HiddenTopics.isHidden(filter) && filter.endsWith("/a/#"));
-        assertThat(HiddenTopics.hideSubscribed("c", "id", "$share/g/a/#"))
-                .isEqualTo(shared("c", "g", "id").brokerFilter());
-        assertThat(HiddenTopics.hideSubscribed("d", "id", "$share/g/a/#"))
-                .as("nobody has to be looked for among others")
-                .isNotEqualTo(shared("c", "g", "id").brokerFilter());
         assertThat(subscriptions.interestCount()).isEqualTo(3);
         activate(shared("d", "g", "other"), 0);
         assertThat(subscriptions.interestCount()).as("of one group").isEqualTo(3);

@@ -4,7 +4,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.PlainBroker;
+import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.connect.ConnectorConfig;
 import io.hereabouts.connect.SinkConfig;
 import io.hereabouts.connect.SourceConfig;
@@ -50,7 +50,7 @@ enum Component {
         @Override
         Running start(List<String> arguments) throws Exception {
             int port = Integer.parseInt(arguments.get(0));
-            return new Running(PlainBroker.launch(LOOPBACK, port), Map.of("mqtt", port));
+            return new Running(EmbeddedBroker.plain(LOOPBACK, port), Map.of("mqtt", port));
         }
     },
 

@@ -17,6 +17,11 @@ public record RetainedKey(String topic, String entity) {
 
     private static final char BAR = '\0';
 
+    /** Without an entity there is one retained message for each topic name, whichever client has published it. */
+    public RetainedKey {
+        entity = Keys.isEntity(entity) ? entity : Keys.withoutEntity(topic);
+    }
+
     /** The key of the record. */
     public byte[] bytes() {
         return (topic + BAR + entity).getBytes(StandardCharsets.UTF_8);

@@ -7,16 +7,12 @@ public enum DropReason {
     KAFKA("Kafka did not acknowledge the publication"),
     REFUSED("the publication was refused, and QoS 0 and MQTT 3 have no reason code to say so"),
     RETENTION("Kafka deleted records before they were read"),
-    NOT_BRIDGED("a message on a topic of bridge.topics reached only the clients of its own edge"),
     CLIENT_QUEUE_FULL("the client's queue at the edge is full"),
-    BROKER_QUEUE("the broker has discarded it, because its own queue or the client's socket was full"),
     OFFLINE("QoS 0 for a client that is not connected"),
     SESSION_ENDED("the session ended first"),
-    SESSION_MOVED("it had no entity and waited in the broker of an edge that its session has left"),
     EXPIRED("the Message Expiry Interval has passed"),
 
     PACKET_TOO_LARGE("the packet exceeds the client's Maximum Packet Size"),
-    PREVENTED("another extension of the broker prevented the delivery"),
     OUTSIDE_GEOFENCE(
             "the client has left the message's geofence while the message waited, or no member of a group is inside"),
     TOO_COSTLY("the client's geofences and content filters have exceeded its CPU quota"),

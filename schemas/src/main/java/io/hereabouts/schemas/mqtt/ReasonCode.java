@@ -5,6 +5,7 @@ import java.util.Arrays;
 /** The MQTT reason codes that Hereabouts sends, by the names of MQTT 5.0 §2.4. */
 public enum ReasonCode {
     SUCCESS(0x00),
+    NO_SUBSCRIPTION_EXISTED(0x11),
     UNSPECIFIED_ERROR(0x80),
     IMPLEMENTATION_SPECIFIC_ERROR(0x83),
     BAD_USER_NAME_OR_PASSWORD(0x86),
@@ -12,6 +13,7 @@ public enum ReasonCode {
     SERVER_UNAVAILABLE(0x88),
     SERVER_BUSY(0x89),
     SERVER_SHUTTING_DOWN(0x8B),
+    BAD_AUTHENTICATION_METHOD(0x8C),
     SESSION_TAKEN_OVER(0x8E),
     TOPIC_FILTER_INVALID(0x8F),
     TOPIC_NAME_INVALID(0x90),

@@ -7,6 +7,7 @@ import io.hereabouts.schemas.ops.OpsAddress;
 import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
+import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
 import java.io.Reader;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,6 +41,13 @@ public final class Settings {
                     + " whilst being converted (?:\\S+Exception: )*(?:SRCFG\\d+: )?(.*)",
             Pattern.DOTALL);
     private static final Pattern UNKNOWN = Pattern.compile("SRCFG00050: hereabouts\\.(\\S+) in ");
+
+    /** The settings of version 1.0 that no longer exist, each with what to do about it. */
+    private static final Map<String, String> REMOVED = new TreeMap<>(Map.of(
+            "bridge.topics", "delete it, because every message now reaches the subscribers of all edges",
+            "mqtt.persistence", "delete it, because all sessions and retained messages are now stored in Kafka",
+            "mqtt.allow-anonymous", "delete it, and use security.file to say who may connect; without that file everybody may",
+            "edge.max-payload", "set mqtt.max-packet instead, which limits all packets"));
 
     private Settings() {}
 
@@ -64,7 +73,6 @@ public final class Settings {
             Map<String, String> environment)
             throws InvalidSettingsException {
         SmallRyeConfigBuilder builder = new SmallRyeConfigBuilder()
-                .withMapping(StackSettings.class)
                 .withConverter(Duration.class, 500, new DurationConverter())
                 .withSources(new PropertiesConfigSource(prefixed(defaults), "defaults", COMMAND_DEFAULTS))
                 .withSources(new EnvConfigSource(environment, ENVIRONMENT))
@@ -73,13 +81,27 @@ public final class Settings {
             builder.withSources(
                     new PropertiesConfigSource(read(file.get()), file.get().toString(), FILE));
         }
+        refuseRemoved(builder.build());
         try {
-            return builder.build().getConfigMapping(StackSettings.class);
+            return builder.withMapping(StackSettings.class).build().getConfigMapping(StackSettings.class);
         } catch (ConfigValidationException e) {
             List<String> problems = new ArrayList<>();
             for (int i = 0; i < e.getProblemCount(); i++) {
                 problems.add(plain(String.valueOf(e.getProblem(i).getMessage())));
             }
+            throw new InvalidSettingsException(problems);
+        }
+    }
+
+    /** The mapping alone would not do, because it ignores unknown environment variables. */
+    private static void refuseRemoved(SmallRyeConfig config) throws InvalidSettingsException {
+        List<String> problems = new ArrayList<>();
+        REMOVED.forEach((key, advice) -> {
+            if (config.getConfigValue("hereabouts." + key).getValue() != null) {
+                problems.add(key + " was removed in version 2.0: " + advice);
+            }
+        });
+        if (!problems.isEmpty()) {
             throw new InvalidSettingsException(problems);
         }
     }

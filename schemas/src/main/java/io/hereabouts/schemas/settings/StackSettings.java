@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.settings;
 
+import com.hivemq.mqtt.message.disconnect.DISCONNECT;
 import io.hereabouts.model.entity.Category;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
@@ -32,7 +33,6 @@ public interface StackSettings {
 
     Edge edge();
 
-    Bridge bridge();
 
     Field field();
 
@@ -109,7 +109,7 @@ public interface StackSettings {
         Tls tls();
 
         /** Largest packet that a client may send, in bytes. */
-        @WithDefault("2097152")
+        @WithDefault("1800000")
         int maxPacket();
 
         /** Clients that may be connected at a time; 0 for any number. */
@@ -123,23 +123,9 @@ public interface StackSettings {
         /** Put before the names of all user properties of Hereabouts. */
         Optional<String> propertyPrefix();
 
-        /** Where the broker keeps messages without entity; sessions are in Kafka in any case. */
-        @WithDefault("file")
-        Persistence persistence();
 
-        /**
-         * Whether the extension in a HiveMQ of its own admits clients that no other extension does; the embedded broker
-         * always does.
-         */
-        @WithDefault("false")
-        boolean allowAnonymous();
     }
 
-    /** Whether messages without entity that are queued or retained outlive the process of their edge. */
-    enum Persistence {
-        FILE,
-        MEMORY
-    }
 
     /** How clients reach the broker. */
     enum MqttListener {
@@ -251,9 +237,6 @@ public interface StackSettings {
         @WithDefault("drop")
         SlowClients slowClients();
 
-        /** Largest payload with an entity, in bytes. */
-        @WithDefault("1048576")
-        int maxPayload();
 
         /** Memory for retained publications about entities, in bytes; beyond it no more of them are retained. */
         @WithDefault("67108864")
@@ -332,11 +315,6 @@ public interface StackSettings {
         MFT
     }
 
-    /** Messages without entity that are bridged between edges. */
-    interface Bridge {
-        /** Topic filters; absent: nothing. */
-        Optional<List<String>> topics();
-    }
 
     /** What is dropped when a client's queue is full. */
     enum QueueStrategy {

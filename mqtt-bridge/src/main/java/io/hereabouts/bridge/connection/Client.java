@@ -1,0 +1,54 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.packet.MqttProtocol;
+import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.bridge.publish.RefusedException.Reason;
+import io.hereabouts.bridge.security.Acl;
+import io.hereabouts.bridge.security.Admission;
+import io.hereabouts.bridge.security.AuthenticationResult;
+import io.hereabouts.schemas.avro.StoredAdmission;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client at the other end of a connection.
+ *
+ * @param connection identifies the connection within this run of the edge
+ * @param user the authenticated user; before authentication and without a security file, the user name in the CONNECT
+ * @param admitted the result of the authentication; empty before it, and without a security file
+ */
+record Client(String id, long connection, MqttProtocol protocol, String address, String user, Optional<AuthenticationResult.Admitted> admitted) {
+
+    Client authenticated(AuthenticationResult.Admitted result) {
+        return new Client(id, connection, protocol, address, result.admission().user().orElse(""), Optional.of(result));
+    }
+
+    Optional<Acl> acl() {
+        return admitted.map(AuthenticationResult.Admitted::acl);
+    }
+
+    Optional<Admission> admission() {
+        return admitted.map(AuthenticationResult.Admitted::admission);
+    }
+
+    @Nullable StoredAdmission storedAdmission() {
+        return admitted.map(result -> result.admission().toRecord(result.acl())).orElse(null);
+    }
+
+    /** The user who is charged for shared budgets; empty for an anonymous client, and null without a security file. */
+    @Nullable String chargedUser() {
+        return admitted.isPresent() ? user : null;
+    }
+
+    boolean isFieldEdge() {
+        return UplinkProtocol.isFieldEdge(id);
+    }
+
+    /** Refuses a location from a client whose location is pinned by the security file. */
+    void checkMayReportLocation() throws RefusedException {
+        if (acl().flatMap(Acl::pinned).isPresent()) {
+            throw new RefusedException(Reason.NOT_AUTHORIZED, "not authorized to report a location: that of this user is pinned");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.delivery.Link;
+import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.session.ClientConnection;
+import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Joins the transport of an authenticated client to its session. Thread-safe. */
+final class Connection implements ClientConnection, Transport.Listener {
+
+    /** Sends the CONNACK, and begins to process the client's packets. */
+    interface Acceptor {
+        void accept(boolean sessionPresent, ReceivedPublishes received);
+    }
+
+    private final Client client;
+    private final Transport transport;
+    private final Request request;
+    private final Link.Options options;
+    private final Consumer<Connection> onOpen;
+    private final Acceptor acceptor;
+    private final Sessions sessions;
+    private final Refusals refusals;
+    private final Executor loop;
+    private final InstantSource clock;
+
+    /** Confined to the connection's event loop. */
+    private final List<Runnable> onClose = new ArrayList<>(2);
+
+    private volatile boolean endsSession;
+
+    Connection(Client client, Transport transport, Request request, Link.Options options, Consumer<Connection> onOpen, Acceptor acceptor, Sessions sessions, Refusals refusals, Executor loop, InstantSource clock) {
+        this.client = client;
+        this.transport = transport;
+        this.request = request;
+        this.options = options;
+        this.onOpen = onOpen;
+        this.acceptor = acceptor;
+        this.sessions = sessions;
+        this.refusals = refusals;
+        this.loop = loop;
+        this.clock = clock;
+    }
+
+    Client client() {
+        return client;
+    }
+
+    /** Runs the task at the end of the connection. Must be called on the connection's event loop. */
+    void onClose(Runnable task) {
+        onClose.add(task);
+    }
+
+    /** Disconnects the client, and ends its session whatever the Session Expiry Interval is. */
+    void endSession(ReasonCode code, String reason) {
+        endsSession = true;
+        transport.disconnect(code, reason);
+    }
+
+    @Override
+    public void opened() {
+        onOpen.accept(this);
+    }
+
+    @Override
+    public void acknowledged(List<Acknowledgement> acknowledgements) {
+        sessions.acknowledged(this, acknowledgements);
+    }
+
+    @Override
+    public void closed(boolean normal, long expirySeconds) {
+        onClose.forEach(Runnable::run);
+        sessions.closed(this, normal, endsSession ? 0 : expirySeconds);
+    }
+
+    @Override
+    public Request request() {
+        return request;
+    }
+
+    @Override
+    public Remote remote() {
+        return new Remote(client.user(), client.address(), client.protocol().version());
+    }
+
+    @Override
+    public long number() {
+        return client.connection();
+    }
+
+    @Override
+    public void accept(boolean sessionPresent, ReceivedPublishes received) {
+        acceptor.accept(sessionPresent, received);
+    }
+
+    @Override
+    public void refuse(String tag, ReasonCode code, String reason) {
+        refusals.count(client, "connect", tag, code, reason);
+        transport.refuse(code, reason);
+    }
+
+    @Override
+    public void takenOver(String tag, ReasonCode code, String reason) {
+        refusals.count(client, "connection", tag, code, reason);
+        transport.disconnect(code, reason);
+    }
+
+    @Override
+    public void drain() {
+        transport.drain();
+    }
+
+    @Override
+    public Link.Options options() {
+        return options;
+    }
+
+    @Override
+    public void send(List<Outbound> packets, @Nullable Runnable written) {
+        transport.send(client.isFieldEdge() ? packets.stream().map(packet -> UplinkIntake.wrap(packet, clock.millis())).toList() : packets,
+                written == null ? null : () -> loop.execute(written));
+    }
+
+    @Override
+    public void disconnect(ReasonCode code, String reason) {
+        transport.disconnect(code, reason);
+    }
+}

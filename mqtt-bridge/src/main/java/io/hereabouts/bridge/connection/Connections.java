@@ -1,0 +1,233 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.delivery.Link;
+import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.devices.NamedSubscriptions;
+import io.hereabouts.bridge.neighborhood.StatusTopics;
+import io.hereabouts.bridge.packet.ConnectPacket;
+import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.bridge.relay.FieldEdges;
+import io.hereabouts.bridge.relay.UploadSummary;
+import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.security.Acl;
+import io.hereabouts.bridge.security.Admission;
+import io.hereabouts.bridge.security.AuthenticationResult;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.session.ClientConnection;
+import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.ops.DaemonThreads;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes each connection from its CONNECT to its session. The client is authenticated first. Only then are its will and
+ * its location authorized and parsed, and only a client that passes all checks can take over a client id. Thread-safe;
+ * no method blocks.
+ */
+public final class Connections {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
+
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
+    private final InstantSource clock;
+    private final Security security;
+    private final Sessions sessions;
+    private final Publishing publishing;
+    private final SubscriptionService subscriptions;
+    private final NamedSubscriptions named;
+    private final StatusTopics statuses;
+    private final Optional<FieldEdges> fieldEdges;
+    private final Refusals refusals;
+    private final Optional<Authenticator> authenticator;
+    private final PublicationReader reader;
+    private final SubscribeRules subscribeRules;
+    private final CpuQuotas quotas = new CpuQuotas();
+    private final AtomicLong lastConnection = new AtomicLong();
+
+    /** The threads that parse wills and subscriptions. On an event loop, that work would delay other clients. */
+    private final ExecutorService parsers;
+
+    /** @param fieldEdges empty if this edge cannot be the uplink of field edges */
+    public Connections(EdgeRuntime runtime, Security security, Devices devices, Sessions sessions, Publishing publishing, SubscriptionService subscriptions, NamedSubscriptions named, StatusTopics statuses, Optional<FieldEdges> fieldEdges) {
+        this.config = runtime.config();
+        this.loop = runtime.loop();
+        this.clock = runtime.clock();
+        this.security = security;
+        this.sessions = sessions;
+        this.publishing = publishing;
+        this.subscriptions = subscriptions;
+        this.named = named;
+        this.statuses = statuses;
+        this.fieldEdges = fieldEdges;
+        this.refusals = new Refusals(runtime.metrics(), security.audit());
+        this.authenticator = security.access().map(access -> new Authenticator(access, refusals));
+        this.reader = new PublicationReader(config, clock, runtime.metrics(), security, publishing, devices);
+        this.subscribeRules = new SubscribeRules(config.mqtt().descriptors(), config.names(), named, security);
+        this.parsers = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors(), DaemonThreads.named(runtime.clientId("parser")));
+        runtime.own(parsers::shutdownNow);
+        runtime.watchdog().watch("the pool that parses subscriptions", parsers);
+    }
+
+    /** Processes the CONNECT of a new connection. The transport is later either accepted or refused. */
+    public void connect(ConnectPacket packet, Transport transport) {
+        var client = new Client(packet.client(), lastConnection.incrementAndGet(), packet.protocol(), transport.address(), packet.userName().orElse(""), Optional.empty());
+        var unused = authenticate(client, packet, transport)
+                .thenApplyAsync(authenticated -> check(authenticated, packet, transport), parsers)
+                .thenCompose(this::checkOwner)
+                .thenAccept(transport::admit)
+                .exceptionally(failure -> {
+                    refuse(client, transport, failure);
+                    return null;
+                });
+    }
+
+    private CompletableFuture<Client> authenticate(Client client, ConnectPacket packet, Transport transport) {
+        if (packet.authenticationMethod().isPresent()) {
+            return CompletableFuture.failedFuture(new DeniedException("authentication_method", ReasonCode.BAD_AUTHENTICATION_METHOD, "no Authentication Method is supported; use a user name and a password or a token"));
+        }
+        if (authenticator.isEmpty()) {
+            return CompletableFuture.completedFuture(client);
+        }
+        return authenticator.get().authenticate(packet, transport).thenApply(result -> {
+            if (result instanceof AuthenticationResult.Denied denied) {
+                throw new DeniedException(denied);
+            }
+            return client.authenticated((AuthenticationResult.Admitted) result);
+        });
+    }
+
+    private Connection check(Client client, ConnectPacket packet, Transport transport) {
+        if (client.isFieldEdge()) {
+            checkFieldEdge(client);
+        }
+        ClientWill will = packet.will().map(sent -> readWill(client, sent)).orElse(null);
+        ReportedLocation location = readLocation(client, packet);
+        String owner = security.owner(client.admission().flatMap(Admission::user)).orElse(null);
+        var identity = new ClientConnection.Identity(owner, client.storedAdmission());
+        boolean wantsEventTimes = packet.properties().values(config.names().eventTime()).contains(EventTimeProperty.ALWAYS);
+        return new Connection(client, transport,
+                new ClientConnection.Request(client.id(), packet.cleanStart(), packet.expirySeconds(), identity, will),
+                new Link.Options(packet.receiveMaximum(), packet.maxPacketBytes(), wantsEventTimes),
+                this::open,
+                (sessionPresent, received) -> accept(client, transport, location, sessionPresent, received),
+                sessions, refusals, loop, clock);
+    }
+
+    private void checkFieldEdge(Client client) {
+        if (!client.acl().map(Acl::relays).orElse(true)) {
+            throw new DeniedException("field_edge", ReasonCode.NOT_AUTHORIZED, "not authorized to be a field edge: no role of the user has 'relays'");
+        }
+        if (fieldEdges.isEmpty()) {
+            throw new DeniedException("field_edge", ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "a field edge cannot be the uplink of another; link them by overlay.port");
+        }
+    }
+
+    private @Nullable ClientWill readWill(Client client, ConnectPacket.Will will) {
+        try {
+            return reader.will(client, will);
+        } catch (RefusedException e) {
+            throw new DeniedException("will_" + e.reason().tag(), e.reason().code(), "will: " + e.getMessage());
+        }
+    }
+
+    private @Nullable ReportedLocation readLocation(Client client, ConnectPacket packet) {
+        try {
+            ReportedLocation location = Placement.location(packet.properties(), config.names());
+            if (location != null) {
+                client.checkMayReportLocation();
+            }
+            return location;
+        } catch (RefusedException e) {
+            throw new DeniedException("location", e.reason().code(), e.getMessage());
+        }
+    }
+
+    /** Keeps a user from disconnecting another user's client. The order of the claims in Kafka decides races later. */
+    private CompletableFuture<Connection> checkOwner(Connection connection) {
+        String user = connection.request().identity().user();
+        if (user == null) {
+            return CompletableFuture.completedFuture(connection);
+        }
+        return sessions.belongsToAnother(connection.client().id(), user).thenApply(isOwned -> {
+            if (isOwned) {
+                throw new DeniedException("takeover", ReasonCode.NOT_AUTHORIZED, "the client id belongs to another user");
+            }
+            return connection;
+        });
+    }
+
+    private void refuse(Client client, Transport transport, Throwable failure) {
+        if (failure.getCause() instanceof DeniedException e) {
+            refusals.countAndLog(client, "connect", e.denied.reason(), e.denied.detail());
+            transport.refuse(e.denied.code(), e.denied.text());
+        } else if (!parsers.isShutdown()) {
+            LOG.error("Failed to process a CONNECT from client {}", client.id(), failure);
+            refusals.countAndLog(client, "connect", "bug", failure.toString());
+            transport.refuse(ReasonCode.UNSPECIFIED_ERROR, "internal error");
+        }
+    }
+
+    /** An earlier connection of the client is closed by now, so a user at its limit can still reconnect. */
+    private void open(Connection connection) {
+        String user = connection.client().chargedUser();
+        if (!security.connections().tryAdd(user, 1)) {
+            connection.refuse("many_connections", ReasonCode.QUOTA_EXCEEDED, "the user has used up its share of mqtt.max-connections");
+            return;
+        }
+        connection.onClose(() -> security.connections().add(user, -1));
+        authenticator.ifPresent(present -> present.watch(connection));
+        sessions.connect(connection);
+    }
+
+    /** Runs on the edge loop, when the client has its session. */
+    private void accept(Client client, Transport transport, @Nullable ReportedLocation reported, boolean sessionPresent, ReceivedPublishes received) {
+        client.acl().ifPresent(acl -> named.admitted(client.id(), acl));
+        var location = new ConnectionLocation(client, reported, config.publish().locations().maxAge(), subscriptions, loop, clock);
+        var geofences = new GeofenceQuota(openQuota(client), config.names());
+        PublishIntake publishes = new InboundPublishes(client, transport, reader, publishing, received, location, geofences, refusals);
+        if (client.isFieldEdge()) {
+            publishes = new UplinkIntake(client, transport, publishes, fieldEdges.orElseThrow(), publishing, security, geofences, refusals);
+            transport.raisePacketLimit(UploadSummary.ENVELOPE_BYTES);
+        }
+        transport.accept(sessionPresent, publishes, new InboundSubscriptions(client, transport, subscribeRules, parsers, openQuota(client), subscriptions, statuses, refusals));
+    }
+
+    private CpuQuotas.Quota openQuota(Client client) {
+        return quotas.open(client.id(), client.chargedUser());
+    }
+
+    /** Ends the processing of a CONNECT with an error in the CONNACK. */
+    private static final class DeniedException extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        final transient AuthenticationResult.Denied denied;
+
+        DeniedException(AuthenticationResult.Denied denied) {
+            super(denied.text(), null, false, false);
+            this.denied = denied;
+        }
+
+        DeniedException(String tag, ReasonCode code, String text) {
+            this(new AuthenticationResult.Denied(tag, code, text, text));
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.packet.ApplicationMessage;
+import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.bridge.publish.RefusedException.Reason;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks the PUBLISH packets of one connection, and writes them to Kafka. Confined to the connection's event loop. */
+final class InboundPublishes implements PublishIntake {
+
+    private static final Logger LOG = LoggerFactory.getLogger(InboundPublishes.class);
+
+    private final Client client;
+    private final PublicationReader reader;
+    private final Publishing publishing;
+    private final ReceivedPublishes received;
+    private final ConnectionLocation location;
+    private final GeofenceQuota geofences;
+    private final Refusals refusals;
+    private final Transport transport;
+
+    InboundPublishes(Client client, Transport transport, PublicationReader reader, Publishing publishing, ReceivedPublishes received, ConnectionLocation location, GeofenceQuota geofences, Refusals refusals) {
+        this.client = client;
+        this.transport = transport;
+        this.reader = reader;
+        this.publishing = publishing;
+        this.received = received;
+        this.location = location;
+        this.geofences = geofences;
+        this.refusals = refusals;
+    }
+
+    @Override
+    public CompletableFuture<Void> received(int packetId, ApplicationMessage message) {
+        Optional<CompletableFuture<Void>> original = message.qos() == 2 ? received.duplicate(packetId) : Optional.empty();
+        if (original.isPresent()) {
+            return original.get();
+        }
+        try {
+            return message.topic().equals(ConnectionLocation.TOPIC) ? reportLocation(message) : publish(packetId, message);
+        } catch (RefusedException e) {
+            return refuse(packetId, message.qos(), e);
+        } catch (RuntimeException e) {
+            LOG.error("Failed to process a PUBLISH from client {}", client.id(), e);
+            return refuse(packetId, message.qos(), new RefusedException(Reason.BUG, "internal error"));
+        }
+    }
+
+    private CompletableFuture<Void> publish(int packetId, ApplicationMessage message) throws RefusedException {
+        PublicationReader.Authorized authorized = reader.authorize(client, message);
+        publishing.checkAvailable(message.qos());
+        Optional<String> geofence = message.properties().first(reader.names().geofence());
+        if (geofence.isPresent()) {
+            geofences.parse(geofence.get());
+        }
+        String key = authorized.key();
+        Placement own = reader.placement(authorized);
+        Location ofEntity = publishing.points().of(key);
+        Publication publication = reader.record(authorized, own.orAt(ofEntity == null ? location.current() : new ReportedLocation(ofEntity)));
+        publishing.checkRetained(client.chargedUser(), key, publication);
+        if (own.location() == null || !authorized.isAboutPublisher()) {
+            return write(packetId, key, publication);
+        }
+        CompletableFuture<Void> moved = location.move(own.location(), false);
+        return write(packetId, key, publication).thenCompose(stored -> moved);
+    }
+
+    private CompletableFuture<Void> write(int packetId, String key, Publication publication) {
+        int qos = publication.getQos();
+        CompletableFuture<Void> stored = qos == 2
+                ? publishing.writeOnce(client.chargedUser(), received, packetId, key, publication)
+                : publishing.write(client.chargedUser(), qos, key, publication);
+        var unused = stored.whenComplete((done, failure) -> {
+            // A write is cancelled when another edge takes over the session. The client sends the message there again.
+            if (failure == null || !(failure.getCause() instanceof CancellationException)) {
+                publishing.count(qos, failure == null);
+            }
+        });
+        return stored;
+    }
+
+    private CompletableFuture<Void> reportLocation(ApplicationMessage message) throws RefusedException {
+        String report = message.payload().hasRemaining()
+                ? StandardCharsets.UTF_8.decode(message.payload().duplicate()).toString()
+                : message.properties().first(reader.names().location()).orElse("");
+        return location.report(report, Placement.eventTime(message.properties(), reader.names()), message.qos() > 0)
+                .exceptionallyCompose(failure -> {
+                    String text = "the client has moved, but its geofences are not active there yet";
+                    refusals.count(client, "publish", Reason.NOT_ACTIVE.tag(), Reason.NOT_ACTIVE.code(), text);
+                    return CompletableFuture.failedFuture(new RefusedException(Reason.NOT_ACTIVE, text));
+                });
+    }
+
+    private CompletableFuture<Void> refuse(int packetId, int qos, RefusedException refusal) {
+        refusals.countPublish(client, qos, refusal);
+        if (qos == 0 && refusal.reason() == Reason.TOO_COSTLY) {
+            transport.disconnect(refusal.reason().code(), refusal.getMessage());
+        }
+        CompletableFuture<Void> refused = CompletableFuture.failedFuture(refusal);
+        // A PUBREC with an error frees the packet id, which an earlier run of the edge may have stored. An MQTT 3 client
+        // gets no such PUBREC: it is either disconnected, or sends a PUBREL.
+        return qos == 2 && !client.protocol().isMqtt3() ? released(packetId).thenCompose(done -> refused) : refused;
+    }
+
+    @Override
+    public CompletableFuture<Void> released(int packetId) {
+        return received.release(packetId);
+    }
+}

@@ -1,0 +1,170 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.neighborhood.StatusTopics;
+import io.hereabouts.bridge.packet.SubscribePacket;
+import io.hereabouts.bridge.packet.UnsubscribePacket;
+import io.hereabouts.bridge.packet.UserProperties;
+import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.bridge.subscription.Verdict;
+import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes the SUBSCRIBE and UNSUBSCRIBE packets of one connection, and words their answers. */
+final class InboundSubscriptions implements SubscribeIntake {
+
+    private static final Logger LOG = LoggerFactory.getLogger(InboundSubscriptions.class);
+
+    // Every user property applies to every topic filter, so the work grows with the product of their numbers.
+    private static final int MAX_TOPIC_FILTERS = 1_000;
+    private static final long MAX_PAIRS = 20_000;
+    private static final long MAX_CHARACTERS_OF_PAIRS = 8_000_000;
+
+    private final Client client;
+    private final Transport transport;
+    private final SubscribeRules rules;
+    private final Executor parsers;
+    private final CpuQuotas.Quota quota;
+    private final SubscriptionService subscriptions;
+    private final StatusTopics statuses;
+    private final Refusals refusals;
+
+    InboundSubscriptions(Client client, Transport transport, SubscribeRules rules, Executor parsers, CpuQuotas.Quota quota, SubscriptionService subscriptions, StatusTopics statuses, Refusals refusals) {
+        this.client = client;
+        this.transport = transport;
+        this.rules = rules;
+        this.parsers = parsers;
+        this.quota = quota;
+        this.subscriptions = subscriptions;
+        this.statuses = statuses;
+        this.refusals = refusals;
+    }
+
+    @Override
+    public void subscribe(SubscribePacket packet, Consumer<SubscribePacket.Answer> suback) {
+        if (disconnectIfTooLarge(packet.topicFilters(), packet.properties())) {
+            return;
+        }
+        var unused = CompletableFuture.runAsync(() -> activate(packet, suback), parsers).exceptionally(failure -> {
+            LOG.error("Failed to process a SUBSCRIBE from client {}", client.id(), failure);
+            disconnect("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error");
+            return null;
+        });
+    }
+
+    private void activate(SubscribePacket packet, Consumer<SubscribePacket.Answer> suback) {
+        try {
+            packet.topicFilters().forEach(SubscribedFilter::parse);
+        } catch (IllegalArgumentException e) {
+            disconnect("malformed_topic_filter", ReasonCode.TOPIC_FILTER_INVALID, String.valueOf(e.getMessage()));
+            return;
+        }
+        List<SubscribeRules.Decision> decisions = rules.decide(client, packet, quota);
+        List<Subscription> wanted = new ArrayList<>();
+        for (SubscribeRules.Decision decision : decisions) {
+            if (decision instanceof SubscribeRules.Serve serve) {
+                wanted.add(serve.wanted());
+            } else if (decision instanceof SubscribeRules.Refuse refuse) {
+                refusals.count(client, "subscribe", refuse.tag(), refuse.code(), refuse.text());
+            }
+        }
+        subscriptions.subscribe(client.id(), client.connection(), wanted, verdicts -> {
+            SubscribePacket.Answer answer = answer(decisions, verdicts.iterator(), statusOf(wanted));
+            if (client.protocol().isMqtt3() && answer.codes().contains(ReasonCode.QUOTA_EXCEEDED)) {
+                // Many MQTT 3 clients ignore a failure in a SUBACK, but subscribe again when they reconnect.
+                transport.disconnect(ReasonCode.QUOTA_EXCEEDED, answer.reason());
+            } else {
+                suback.accept(answer);
+            }
+        });
+    }
+
+    /** What a SUBACK says about the neighborhood: the resolver's warning, and its size as a user property. */
+    private record Summary(String warning, Map<String, String> properties) {}
+
+    /** Must be called on the edge loop. */
+    private Summary statusOf(List<Subscription> wanted) {
+        return wanted.stream()
+                .map(Subscription::constraint)
+                .filter(constraint -> constraint.described().hasMembers())
+                .findFirst()
+                .flatMap(constraint -> statuses.of(client.id(), constraint.described())
+                        .map(status -> new Summary(status.getWarning(), constraint.neighborhood().hasMembers() ? Map.of(rules.names().entities(), String.valueOf(status.getEntityCount())) : Map.of())))
+                .orElse(new Summary("", Map.of()));
+    }
+
+    private static SubscribePacket.Answer answer(List<SubscribeRules.Decision> decisions, Iterator<Verdict> ofServed, Summary neighborhood) {
+        List<ReasonCode> codes = new ArrayList<>();
+        Set<String> reasons = new LinkedHashSet<>();
+        for (SubscribeRules.Decision decision : decisions) {
+            Verdict verdict = decision instanceof SubscribeRules.Refuse refuse ? new Verdict(refuse.code(), refuse.text()) : ofServed.next();
+            codes.add(verdict.code());
+            reasons.add(verdict.reason());
+        }
+        reasons.add(neighborhood.warning());
+        reasons.remove("");
+        return new SubscribePacket.Answer(codes, String.join("; ", reasons), neighborhood.properties());
+    }
+
+    @Override
+    public void unsubscribe(UnsubscribePacket packet, Consumer<UnsubscribePacket.Answer> unsuback) {
+        List<String> filters = packet.topicFilters();
+        if (disconnectIfTooLarge(filters, packet.properties())) {
+            return;
+        }
+        UserPropertyNames names = rules.names();
+        Optional<String> misspelled = UserPropertySpelling.check(packet.properties(), names);
+        if (misspelled.isPresent()) {
+            unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, List.of()), misspelled.get()));
+            return;
+        }
+        List<String> ids = Stream.of(names.neighborhoodId(), names.geofenceId()).flatMap(name -> packet.properties().values(name).stream()).toList();
+        var unused = subscriptions.unsubscribe(client.id(), client.connection(), filters, ids)
+                .thenAccept(removed -> unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, removed), "")));
+    }
+
+    /** A topic filter that is named twice is found once, as if there were two packets (MQTT 5.0 §3.10.4). */
+    private static List<ReasonCode> unsubackCodes(List<String> filters, List<Subscription> removed) {
+        Set<String> existed = new HashSet<>();
+        removed.forEach(subscription -> existed.add(subscription.subscribed().text()));
+        List<ReasonCode> codes = new ArrayList<>();
+        for (String filter : filters) {
+            codes.add(existed.remove(filter) ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED);
+        }
+        return codes;
+    }
+
+    private boolean disconnectIfTooLarge(List<String> filters, UserProperties properties) {
+        long propertyCount = properties.all().size();
+        long filterCharacters = filters.stream().mapToLong(String::length).sum();
+        long valueCharacters = properties.all().stream().mapToLong(each -> each.getValue().length()).sum();
+        boolean tooLarge = filters.size() > MAX_TOPIC_FILTERS
+                || filters.size() * propertyCount > MAX_PAIRS
+                || filterCharacters * propertyCount + valueCharacters * filters.size() > MAX_CHARACTERS_OF_PAIRS;
+        if (tooLarge) {
+            disconnect("too_costly", ReasonCode.QUOTA_EXCEEDED, "a SUBSCRIBE or UNSUBSCRIBE may have " + MAX_TOPIC_FILTERS + " topic filters, and fewer with many or long user properties; send several packets");
+        }
+        return tooLarge;
+    }
+
+    private void disconnect(String tag, ReasonCode code, String reason) {
+        refusals.count(client, "subscribe", tag, code, reason);
+        transport.disconnect(code, reason);
+    }
+}

@@ -1,0 +1,97 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.delivery.MessageFences;
+import io.hereabouts.bridge.packet.UserProperties;
+import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.bridge.publish.RefusedException.Reason;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a message is published, and where its subscribers must be. Immutable.
+ *
+ * @param byRule whether the location is from a device rule
+ * @param geofence as it was sent, and valid
+ */
+record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable String geofence) {
+
+    /**
+     * What a PUBLISH or a will says itself.
+     *
+     * @param ofRule asked if it has no user property {@code location}
+     */
+    static Placement read(
+            UserProperties properties, UserPropertyNames names, Supplier<@Nullable ReportedLocation> ofRule)
+            throws RefusedException {
+        ReportedLocation sent = location(properties, names);
+        ReportedLocation location = sent == null ? ofRule.get() : sent;
+        OptionalLong time = eventTime(properties, names);
+        String geofence = only(properties, names.geofence(), Reason.GEOFENCE);
+        try {
+            if (geofence != null) {
+                MessageFences.read(geofence);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException(Reason.GEOFENCE, names.geofence() + ": " + e.getMessage());
+        }
+        return location == null
+                ? new Placement(null, false, geofence)
+                : new Placement(location.dated(time), sent == null, geofence);
+    }
+
+    /** The user property {@code event-time}, in milliseconds since 1970. */
+    static OptionalLong eventTime(UserProperties properties, UserPropertyNames names) throws RefusedException {
+        String text = only(properties, names.eventTime(), Reason.EVENT_TIME);
+        OptionalLong time = text == null ? OptionalLong.empty() : Timestamps.parse(text);
+        if (text != null && time.isEmpty()) {
+            throw new RefusedException(
+                    Reason.EVENT_TIME,
+                    names.eventTime() + ": expected RFC 3339, such as 2024-03-01T12:00:00Z");
+        }
+        return time;
+    }
+
+    /** The user property {@code location}; null if there is none. */
+    static @Nullable ReportedLocation location(UserProperties properties, UserPropertyNames names)
+            throws RefusedException {
+        String text = only(properties, names.location(), Reason.LOCATION);
+        try {
+            return text == null ? null : GeofenceCodec.readReported(text);
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException(Reason.LOCATION, names.location() + ": " + e.getMessage());
+        }
+    }
+
+    private static @Nullable String only(UserProperties properties, String name, Reason reason)
+            throws RefusedException {
+        List<String> values = properties.values(name);
+        if (values.size() > 1) {
+            throw new RefusedException(reason, name + ": expected one, found " + values.size());
+        }
+        return values.isEmpty() ? null : values.get(0);
+    }
+
+    /**
+     * The same at the client's location, which may be null, unless it has one of its own.
+     *
+     * @throws RefusedException if that leaves {@code AROUND} without a center
+     */
+    Placement orAt(@Nullable ReportedLocation ofClient) throws RefusedException {
+        if (location != null) {
+            return this;
+        }
+        if (ofClient == null && geofence != null && MessageFences.read(geofence) instanceof Geofence.Around) {
+            throw new RefusedException(
+                    Reason.GEOFENCE, "geofence: AROUND needs a location, and the client has none");
+        }
+        return ofClient == null ? this : new Placement(ofClient, false, geofence);
+    }
+
+}

@@ -1,0 +1,149 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.devices.DeviceMessage;
+import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.devices.DevicesFile;
+import io.hereabouts.bridge.devices.PublishRule;
+import io.hereabouts.bridge.packet.ApplicationMessage;
+import io.hereabouts.bridge.packet.ConnectPacket;
+import io.hereabouts.bridge.publish.PublishRules;
+import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.text.Sha256;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the message of a PUBLISH or a will into the record that goes to Kafka. The first step, {@link #authorize},
+ * parses no geometry, so a client without a grant cannot make the edge do that work. Thread-safe.
+ */
+final class PublicationReader {
+
+    /**
+     * A message that its client may publish.
+     *
+     * @param key the key in the Kafka topic {@code publications}
+     * @param rule the device rule that matches the message, if any
+     */
+    record Authorized(Client client, ApplicationMessage message, String key, PublishRule.@Nullable Match rule) {
+
+        /** Whether the message is about its publisher. A gateway's message is not, even if the device id is missing. */
+        boolean isAboutPublisher() {
+            return !Keys.isEntity(key) && (rule == null || !rule.isAboutEntity());
+        }
+    }
+
+    private static final String ID_SECRET = UUID.randomUUID().toString();
+    private static final AtomicLong LAST_ID = new AtomicLong();
+
+    private final EdgeId edge;
+    private final UserPropertyNames names;
+    private final List<String> reserved;
+    private final InstantSource clock;
+    private final EdgeMetrics metrics;
+    private final Security security;
+    private final Publishing publishing;
+    private final Devices devices;
+
+    PublicationReader(EdgeConfig config, InstantSource clock, EdgeMetrics metrics, Security security, Publishing publishing, Devices devices) {
+        this.edge = config.edge();
+        this.names = config.names();
+        this.reserved = names.reserved();
+        this.clock = clock;
+        this.metrics = metrics;
+        this.security = security;
+        this.publishing = publishing;
+        this.devices = devices;
+    }
+
+    UserPropertyNames names() {
+        return names;
+    }
+
+    Authorized authorize(Client client, ApplicationMessage message) throws RefusedException {
+        String topic = message.topic();
+        PublishRules.checkTopicNames(topic, message.responseTopic());
+        PublishRule.Match rule = matchRule(client, message);
+        List<String> sent = message.properties().values(names.entity());
+        EntityId ofRule = rule == null || !sent.isEmpty() ? null : rule.entity(this::countMissing);
+        String key = publishing.rules().keyOf(client.id(), topic, ofRule == null ? sent : List.of(ofRule.value()), entity -> security.mayPublish(client.acl(), topic, entity));
+        return new Authorized(client, message, key, rule);
+    }
+
+    /** A device rule parses the payload, so no rule applies to a topic name for which the client has no grant. */
+    private PublishRule.@Nullable Match matchRule(Client client, ApplicationMessage message) {
+        DevicesFile file = devices.current();
+        if (file.publish().isEmpty() || !client.acl().map(acl -> acl.hasPublishGrantOn(message.topic())).orElse(true)) {
+            return null;
+        }
+        return file.match(new DeviceMessage(message.topic(), message.payload().asReadOnlyBuffer(), client.id(), client.user()));
+    }
+
+    /** Parses the location and the geofence that the message has by its user properties or by its device rule. */
+    Placement placement(Authorized authorized) throws RefusedException {
+        PublishRule.Match rule = authorized.rule();
+        Placement placement = Placement.read(authorized.message().properties(), names, () -> rule == null ? null : rule.location(this::countMissing));
+        if (placement.location() != null) {
+            authorized.client().checkMayReportLocation();
+        }
+        return placement;
+    }
+
+    private void countMissing(String value, String reason) {
+        metrics.deviceValueMissing(value);
+    }
+
+    /** Creates the record, with a publication id that nobody can predict from earlier ones. */
+    Publication record(Authorized authorized, Placement placement) {
+        ApplicationMessage message = authorized.message();
+        ReportedLocation location = placement.location();
+        return new Publication(message.topic(), location == null ? null : location.toRecord(placement.byRule()), placement.geofence(), Sha256.shortHex(ID_SECRET + LAST_ID.incrementAndGet()), authorized.client().id(), edge.value(), message.qos(), message.retain(), clock.millis(), message.expirySeconds(), message.payloadFormat(), message.contentType(), message.responseTopic(), message.correlationData(), forwardedProperties(message), message.payload());
+    }
+
+    /** Leaves out the entity, which becomes the key, and the user properties that only an edge may set. */
+    private List<UserProperty> forwardedProperties(ApplicationMessage message) {
+        List<UserProperty> forwarded = new ArrayList<>(0);
+        for (UserProperty property : message.properties().all()) {
+            if (reserved.contains(property.getName())) {
+                metrics.stripped(1);
+            } else if (!property.getName().equals(names.entity())) {
+                forwarded.add(property);
+            }
+        }
+        return forwarded;
+    }
+
+    /**
+     * Checks a will like a PUBLISH. The client's own location is added later, when the will is published.
+     *
+     * @return null for a will that is ignored. By default, OwnTracks sets a will on the topic of its location reports,
+     *     and a Mosquitto bridge sets one below {@code $SYS}. Nothing is ever delivered on those topics.
+     */
+    @Nullable ClientWill will(Client client, ConnectPacket.Will will) throws RefusedException {
+        String topic = will.message().topic();
+        if (topic.equals(ConnectionLocation.TOPIC) || topic.startsWith("$SYS/")) {
+            return null;
+        }
+        Authorized authorized = authorize(client, will.message());
+        String key = authorized.key();
+        Publication publication = publishing.points().locate(key, record(authorized, placement(authorized)));
+        publishing.checkRetained(client.chargedUser(), key, publication);
+        return new ClientWill(key, publication, will.delaySeconds(), Framing.encode(publication).length, client.storedAdmission());
+    }
+}

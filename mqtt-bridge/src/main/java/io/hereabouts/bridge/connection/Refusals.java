@@ -1,0 +1,47 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.security.Audit;
+import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+
+/** Counts what the edge refuses, and writes the audit log. Thread-safe. */
+final class Refusals {
+
+    private final EdgeMetrics metrics;
+    private final Audit audit;
+
+    Refusals(EdgeMetrics metrics, Audit audit) {
+        this.metrics = metrics;
+        this.audit = audit;
+    }
+
+    /** Counts a refusal, and logs it if the client was not authorized. */
+    void count(Client client, String packet, String tag, ReasonCode code, String detail) {
+        if (code == ReasonCode.NOT_AUTHORIZED) {
+            countAndLog(client, packet, tag, detail);
+        } else {
+            metrics.refused(packet, tag);
+        }
+    }
+
+    void countAndLog(Client client, String packet, String tag, String detail) {
+        metrics.refused(packet, tag);
+        audit.denied(packet, client.id(), client.user(), client.address(), tag, detail);
+    }
+
+    /** Counts a refused PUBLISH. It also counts as dropped if the protocol cannot tell the client of the refusal. */
+    void countPublish(Client client, int qos, RefusedException refusal) {
+        RefusedException.Reason reason = refusal.reason();
+        boolean isAcknowledged = client.protocol().isMqtt3() && !reason.isRetriable();
+        if (isAcknowledged) {
+            countAndLog(client, "publish", reason.tag(), refusal.getMessage());
+        } else {
+            count(client, "publish", reason.tag(), reason.code(), refusal.getMessage());
+        }
+        if (qos == 0 || isAcknowledged) {
+            metrics.dropped(DropReason.REFUSED, qos);
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.devices.NamedFilter;
+import io.hereabouts.bridge.devices.NamedSubscriptions;
+import io.hereabouts.bridge.packet.SubscribePacket;
+import io.hereabouts.bridge.packet.UserProperties;
+import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.security.AccessControl;
+import io.hereabouts.bridge.security.Admission;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.bridge.subscription.ConstraintParser;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SystemTopics;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Authorizes and parses each topic filter of a SUBSCRIBE. User properties belong to the packet, so they apply to all of
+ * its topic filters. Thread-safe.
+ */
+final class SubscribeRules {
+
+    /** The result for one topic filter. */
+    sealed interface Decision {}
+
+    /** The topic filter may become a subscription of the session. */
+    record Serve(Subscription wanted) implements Decision {}
+
+    /** @param tag the value of the tag {@code reason} in the counter of refusals */
+    record Refuse(String tag, ReasonCode code, String text) implements Decision {}
+
+    /** About what any SUBSCRIBE costs an edge. Only the CPU time beyond this allowance counts against the client. */
+    private static final long NANOS_PER_SUBSCRIBE = 5_000_000;
+
+    private static final long NANOS_PER_CHARACTER = 1_000;
+
+    private final ConstraintParser constraints;
+    private final NamedSubscriptions named;
+    private final UserPropertyNames names;
+    private final Security security;
+
+    SubscribeRules(DescriptorLimits limits, UserPropertyNames names, NamedSubscriptions named, Security security) {
+        this.constraints = new ConstraintParser(limits, names);
+        this.names = names;
+        this.named = named;
+        this.security = security;
+    }
+
+    UserPropertyNames names() {
+        return names;
+    }
+
+    /** Returns a decision for each topic filter, in order. All topic filters must be well-formed. */
+    List<Decision> decide(Client client, SubscribePacket packet, CpuQuotas.Quota quota) {
+        ConstraintParser.Result constraint = UserPropertySpelling.check(packet.properties(), names)
+                .<ConstraintParser.Result>map(text -> new ConstraintParser.Invalid("misspelled_property", text))
+                .orElseGet(() -> parse(client, packet, quota));
+        return packet.filters().stream().map(filter -> resolveName(client, filter, constraint)).toList();
+    }
+
+    /** Parses the user properties, but nothing costly unless the client has a grant for one of the topic filters. */
+    private ConstraintParser.Result parse(Client client, SubscribePacket packet, CpuQuotas.Quota quota) {
+        UserProperties properties = packet.properties();
+        int characters = Stream.of(names.neighborhood(), names.geofence(), names.contentFilter())
+                .mapToInt(name -> properties.first(name).orElse("").length())
+                .sum();
+        if (characters == 0) {
+            return constraints.parse(properties::values);
+        }
+        boolean hasGeofence = properties.first(names.geofence()).isPresent();
+        List<String> filters = packet.topicFilters();
+        if (filters.stream().noneMatch(filter -> hasGrantOn(client, filter, hasGeofence))) {
+            return new ConstraintParser.Invalid("not_authorized", ReasonCode.NOT_AUTHORIZED, "not authorized to subscribe to " + filters.get(0) + (hasGeofence ? " with a geofence" : ""));
+        }
+        quota.earn(NANOS_PER_SUBSCRIBE + NANOS_PER_CHARACTER * characters);
+        if (!quota.tryStart(0)) {
+            return new ConstraintParser.Invalid("too_costly", ReasonCode.QUOTA_EXCEEDED, "the client's neighborhoods, geofences and content filters take too long to read; try again later");
+        }
+        ConstraintParser.Result result = constraints.parse(properties::values);
+        quota.stop();
+        return result;
+    }
+
+    private static boolean hasGrantOn(Client client, String filter, boolean hasGeofence) {
+        return client.acl().map(acl -> acl.hasSubscribeGrantOn(SubscribedFilter.parse(filter).topicFilter(), hasGeofence)).orElse(true);
+    }
+
+    /** Replaces the prefix of a named subscription by the constraint from the devices file, and then decides. */
+    private Decision resolveName(Client client, SubscribePacket.Filter filter, ConstraintParser.Result constraint) {
+        SubscribedFilter subscribed = SubscribedFilter.parse(filter.text());
+        Subscription.Options options = client.protocol().isBrokerBridge()
+                ? new Subscription.Options(filter.options().qos(), subscribed.share().isNone(), true, 0, null)
+                : filter.options();
+        if (!subscribed.topicFilter().value().startsWith(TopicName.NAMED) || !(constraint instanceof ConstraintParser.Valid sent)) {
+            return check(client, subscribed, options, constraint);
+        }
+        if (sent.constraint().id() != null) {
+            return invalid("named_subscription", filter.text() + ": has its properties from devices.file, expected none in the SUBSCRIBE");
+        }
+        NamedFilter parsed;
+        try {
+            parsed = named.parse(subscribed.topicFilter());
+        } catch (IllegalArgumentException e) {
+            return new Refuse("named_subscription", ReasonCode.TOPIC_FILTER_INVALID, filter.text() + ": " + e.getMessage());
+        }
+        return check(client, new SubscribedFilter(subscribed.share(), parsed.topicFilter()), options, parsed.named());
+    }
+
+    private Decision check(Client client, SubscribedFilter subscribed, Subscription.Options options, ConstraintParser.Result constraint) {
+        TopicFilter filter = subscribed.topicFilter();
+        boolean shared = !subscribed.share().isNone();
+        boolean status = SystemTopics.isStatus(filter.value()) && !shared;
+        boolean membersOnly = client.isFieldEdge() && filter.equals(SystemTopics.ACCESS);
+        if (filter.value().startsWith(SystemTopics.ROOT) && !status && !membersOnly) {
+            return new Refuse("reserved_topic", ReasonCode.TOPIC_FILTER_INVALID, subscribed.text() + ": topics below " + SystemTopics.ROOT + " are internal, except those below " + SystemTopics.STATUS + " without $share");
+        }
+        // A subscription to status topics needs no grant.
+        if (constraint instanceof ConstraintParser.Invalid invalid && !(status && invalid.code() == ReasonCode.NOT_AUTHORIZED)) {
+            return new Refuse(invalid.reason(), invalid.code(), invalid.text());
+        }
+        if (filter.levels() > TopicFilter.MAX_LEVELS) {
+            return new Refuse("deep_topic_filter", ReasonCode.TOPIC_FILTER_INVALID, "topic filter has " + filter.levels() + " levels, the limit is " + TopicFilter.MAX_LEVELS);
+        }
+        if (status) {
+            return new Serve(Subscription.plain(client.id(), subscribed, options));
+        }
+        ConstraintParser.Valid valid = (ConstraintParser.Valid) constraint;
+        if (shared && valid.constraint().geofence() instanceof Geofence.Around) {
+            return invalid("shared_around", names.geofence() + ": AROUND follows one client, and cannot be shared");
+        }
+        if (shared && valid.constraint().detection() != null) {
+            return invalid("detect", names.detect() + ": events follow one session, and cannot be shared");
+        }
+        return authorize(client, new Subscription(client.id(), filter, subscribed.share(), valid.constraint(), options), valid.descriptor());
+    }
+
+    private Decision authorize(Client client, Subscription wanted, Optional<NeighborhoodDescriptor> neighborhood) {
+        AccessControl access = security.access().orElse(null);
+        if (access == null) {
+            return new Serve(wanted);
+        }
+        if (!security.maySubscribe(client.acl(), wanted.topicFilter(), neighborhood, wanted.constraint())) {
+            return notAuthorized(wanted, describe(wanted.constraint(), neighborhood.isPresent()));
+        }
+        Admission admission = client.admission().orElseThrow();
+        if (!access.mayJoinGroup(admission, wanted)) {
+            return notAuthorized(wanted, ": the share name is reserved");
+        }
+        if (client.isFieldEdge() && wanted.neighborhood().hasMembers() && !access.mayInspect(admission, wanted.neighborhood())) {
+            return notAuthorized(wanted, ": a field edge needs read-world, or a grant that names the neighborhood");
+        }
+        return new Serve(wanted);
+    }
+
+    private static String describe(Constraint constraint, boolean hasNeighborhood) {
+        return (hasNeighborhood ? " in this neighborhood" : "")
+                + (hasNeighborhood || constraint.geofence() != null ? "" : " without a neighborhood")
+                + (constraint.moving() == null ? "" : " with a moving stage")
+                + (constraint.geofence() == null ? "" : " with a geofence")
+                + (constraint.testsFixesOutside() ? " with events that have a content filter or a wide hysteresis" : "");
+    }
+
+    private static Refuse invalid(String tag, String text) {
+        return new Refuse(tag, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, text);
+    }
+
+    private static Refuse notAuthorized(Subscription wanted, String details) {
+        return new Refuse("not_authorized", ReasonCode.NOT_AUTHORIZED, "not authorized to subscribe to " + wanted.filter().text() + details);
+    }
+}

@@ -1,0 +1,180 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.delivery.Recipient;
+import io.hereabouts.bridge.packet.ApplicationMessage;
+import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.bridge.publish.RefusedException.Reason;
+import io.hereabouts.bridge.relay.FieldEdges;
+import io.hereabouts.bridge.relay.UploadSummary;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.schemas.avro.FieldReport;
+import io.hereabouts.schemas.avro.Members;
+import io.hereabouts.schemas.avro.NameKind;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.avro.specific.SpecificRecord;
+
+/**
+ * Decides on what a field edge sends on {@link UplinkProtocol#TOPIC}. A publication is checked as if the field edge had
+ * published it itself. An error in the PUBACK is final; if Kafka fails, the connection ends instead, so that nothing
+ * overtakes. Runs on the connection's event loop.
+ */
+final class UplinkIntake implements PublishIntake {
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private static final long MAX_UNWRITTEN_BYTES = 4L << 20;
+    private static final long MEMBERS_OVERHEAD_BYTES = 1_000;
+
+    private final Client client;
+    private final Transport transport;
+    private final PublishIntake others;
+    private final FieldEdges fieldEdges;
+    private final FieldEdges.Upload upload;
+    private final Publishing publishing;
+    private final Security security;
+    private final GeofenceQuota geofences;
+    private final Refusals refusals;
+    private final AtomicLong unwrittenBytes = new AtomicLong();
+
+    /** @param others processes the PUBLISH packets on all other topic names */
+    UplinkIntake(Client client, Transport transport, PublishIntake others, FieldEdges fieldEdges, Publishing publishing, Security security, GeofenceQuota geofences, Refusals refusals) {
+        this.client = client;
+        this.transport = transport;
+        this.others = others;
+        this.fieldEdges = fieldEdges;
+        this.upload = fieldEdges.open(Objects.requireNonNullElse(client.chargedUser(), ""));
+        this.publishing = publishing;
+        this.security = security;
+        this.geofences = geofences;
+        this.refusals = refusals;
+    }
+
+    /** What a field edge is sent in place of a packet. */
+    static Outbound wrap(Outbound packet, long now) {
+        if (!(packet instanceof Outbound.Publish copy)) {
+            return packet;
+        }
+        Recipient to = copy.recipient();
+        RelayedPublication relayed = new RelayedPublication(
+                0L,
+                0L,
+                copy.message().key(),
+                copy.expiresAt() == Long.MAX_VALUE ? null : copy.expiresAt() - now,
+                to.names().stream()
+                        .filter(name -> name.kind() == NameKind.NEIGHBORHOOD_ID)
+                        .map(Constraint.Name::value)
+                        .toList(),
+                to.retain() == RetainFlag.RETAINED,
+                "",
+                ByteBuffer.wrap(Framing.encode(copy.message().publication())));
+        return packet(relayed, to.client(), to.qos(), copy.packetId(), copy.duplicate());
+    }
+
+    private static Outbound packet(SpecificRecord record, String client, int qos, int packetId, boolean duplicate) {
+        Publication carrier = new Publication(
+                UplinkProtocol.TOPIC,
+                null,
+                null,
+                "",
+                "",
+                "",
+                qos,
+                false,
+                0L,
+                null,
+                null,
+                null,
+                null,
+                null,
+                List.of(),
+                ByteBuffer.wrap(Framing.encode(record)));
+        return new Outbound.Publish(
+                new Recipient(client, qos, List.of(), List.of(), RetainFlag.CLEARED, null),
+                new Message(Keys.ofPublisher(""), carrier, 0, null, null),
+                packetId,
+                duplicate,
+                Long.MAX_VALUE,
+                UserPropertyNames.DEFAULT);
+    }
+
+    @Override
+    public CompletableFuture<Void> received(int packetId, ApplicationMessage message) {
+        if (!message.topic().equals(UplinkProtocol.TOPIC)) {
+            return others.received(packetId, message);
+        }
+        if (publishing.isKafkaDown()) {
+            return CompletableFuture.failedFuture(new TimeoutException("Kafka does not answer"));
+        }
+        try {
+            if (Framing.decode(message.payload(), SpecificRecord.class) instanceof RelayedPublication relayed) {
+                return upload(relayed);
+            }
+            fieldEdges.report(client.id(), Framing.decode(message.payload(), FieldReport.class), this::send);
+            return DONE;
+        } catch (UndecodableException e) {
+            return refuse(message, new RefusedException(Reason.MALFORMED, String.valueOf(e.getMessage())));
+        } catch (RefusedException e) {
+            return refuse(message, e);
+        }
+    }
+
+    /** These are in no outbox, so they need a limit of their own; the field edge asks again. For any thread. */
+    private void send(Members members) {
+        long bytes = MEMBERS_OVERHEAD_BYTES
+                + (members.getIds() == null ? 0 : members.getIds().remaining());
+        if (unwrittenBytes.get() < MAX_UNWRITTEN_BYTES) {
+            unwrittenBytes.addAndGet(bytes);
+            transport.send(
+                    List.of(packet(members, client.id(), 0, 0, false)), () -> unwrittenBytes.addAndGet(-bytes));
+        }
+    }
+
+    private CompletableFuture<Void> upload(RelayedPublication relayed) throws UndecodableException, RefusedException {
+        UploadSummary summary = UploadSummary.of(relayed);
+        String topic = summary.topic();
+        String key = publishing.rules().keyOf(summary.publisher(), topic, summary.entities(), entity -> mayRelay(topic, entity));
+        if (summary.hasLocation()) {
+            client.checkMayReportLocation();
+        }
+        if (summary.geofence() != null) {
+            geofences.parse(summary.geofence());
+        }
+        Publication publication = publishing.points().locate(key, fieldEdges.unwrap(relayed));
+        String user = client.chargedUser();
+        return upload.write(relayed, () -> publishing.write(user, 1, key, publishing.retainedIfItFits(user, key, publication))
+                .thenRun(() -> publishing.count(publication.getQos(), true)));
+    }
+
+    private boolean mayRelay(String topic, Optional<EntityId> entity) {
+        return !topic.startsWith("$") && !topic.equals(ConnectionLocation.TOPIC) && security.mayPublish(client.acl(), topic, entity);
+    }
+
+    private CompletableFuture<Void> refuse(ApplicationMessage message, RefusedException refusal) {
+        refusals.countPublish(client, message.qos(), refusal);
+        // A field edge takes an error in the PUBACK as final. After a disconnect, it sends the publication again.
+        return CompletableFuture.failedFuture(refusal.reason().isRetriable() ? new TimeoutException(refusal.getMessage()) : refusal);
+    }
+
+    @Override
+    public CompletableFuture<Void> released(int packetId) {
+        return others.released(packetId);
+    }
+}

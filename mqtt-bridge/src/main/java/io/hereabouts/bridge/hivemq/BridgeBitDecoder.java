@@ -1,0 +1,43 @@
+package io.hereabouts.bridge.hivemq;
+
+import com.hivemq.codec.encoder.mqtt5.MqttVariableByteInteger;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.util.AttributeKey;
+import java.util.List;
+
+/**
+ * Clears the highest bit of the protocol level in a CONNECT, and then leaves the pipeline. A Mosquitto bridge sets that
+ * bit by default, and HiveMQ would close its connection without an answer. Confined to the connection's event loop.
+ */
+final class BridgeBitDecoder extends ByteToMessageDecoder {
+
+    /** Present on a channel whose CONNECT had the bit set. */
+    static final AttributeKey<Boolean> IS_BRIDGE = AttributeKey.valueOf("hereabouts.bridge");
+
+    private static final int CONNECT_HEADER = 0x10;
+    private static final int BRIDGE_BIT = 0x80;
+
+    /** The size of the smallest CONNECT. In any CONNECT, the protocol level is among this many first bytes. */
+    private static final int MIN_CONNECT_BYTES = 14;
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        if (in.getByte(in.readerIndex()) == CONNECT_HEADER) {
+            if (in.readableBytes() < MIN_CONNECT_BYTES) {
+                return;
+            }
+            ByteBuf packet = in.slice(in.readerIndex(), MIN_CONNECT_BYTES).skipBytes(1);
+            MqttVariableByteInteger.decode(packet);
+            int nameLength = packet.readUnsignedShort();
+            int index = packet.readerIndex() + nameLength;
+            int level = index < MIN_CONNECT_BYTES ? packet.getUnsignedByte(index) ^ BRIDGE_BIT : 0;
+            if (level == 3 || level == 4) {
+                packet.setByte(index, level);
+                ctx.channel().attr(IS_BRIDGE).set(true);
+            }
+        }
+        ctx.pipeline().remove(this);
+    }
+}

@@ -1,0 +1,161 @@
+package io.hereabouts.bridge.hivemq;
+
+import com.codahale.metrics.MetricRegistry;
+import com.hivemq.configuration.service.FullConfigurationService;
+import com.hivemq.configuration.service.InternalConfigurations;
+import com.hivemq.embedded.EmbeddedHiveMQ;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.config.Listeners;
+import io.hereabouts.bridge.connection.Connections;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.apache.kafka.common.utils.Utils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** HiveMQ CE running in this JVM, with all of its state in memory. Thread-safe. */
+public final class EmbeddedBroker implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedBroker.class);
+    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+
+    /** How long HiveMQ waits for pending writes when it stops. It waits that long even if there are none. */
+    private static final int GRACE_MILLIS = 50;
+
+    private final EmbeddedHiveMQ hivemq;
+    private final String host;
+
+    private EmbeddedBroker(EmbeddedHiveMQ hivemq, String host) {
+        this.hivemq = hivemq;
+        this.host = host;
+    }
+
+    /**
+     * Starts the listeners of an edge, and waits until they accept connections. The broker is closed with the edge.
+     *
+     * @throws IllegalStateException if HiveMQ does not start, or is not the supported version
+     */
+    public static EmbeddedBroker launch(EdgeRuntime runtime, Connections connections) throws InterruptedException {
+        EdgeConfig config = runtime.config();
+        Listeners listeners = config.mqtt().listeners();
+        Set<Executor> eventLoops = ConcurrentHashMap.newKeySet();
+        EmbeddedBroker broker = runtime.own(start(listeners, config.mqtt().maxPacket(), channel -> {
+            ConnectionHandler.install(channel, connections::connect, config.timing().publishTimeout(), runtime.clock());
+            if (listeners.proxyProtocol()) {
+                ProxyHeaderHandler.install(channel, () -> runtime.metrics().refused("connection", "no_proxy_header"));
+            }
+            if (eventLoops.add(channel.eventLoop())) {
+                runtime.watchdog().watch("an MQTT event loop", channel.eventLoop());
+            }
+        }));
+        runtime.checkReadiness(broker::checkListener);
+        return broker;
+    }
+
+    /**
+     * Starts HiveMQ as an ordinary broker without the edge, as the baseline of benchmarks.
+     *
+     * @throws IllegalStateException if HiveMQ does not start
+     */
+    public static EmbeddedBroker plain(String host, int port) throws InterruptedException {
+        return start(Listeners.tcp(host, port), EdgeConfig.MAX_PACKET, channel -> {});
+    }
+
+    private static EmbeddedBroker start(Listeners listeners, int maxPacket, Consumer<Channel> initializer) throws InterruptedException {
+        HiveMqInternals.requireSupportedVersion();
+        InternalConfigurations.PERSISTENCE_SHUTDOWN_GRACE_PERIOD_MSEC.set(GRACE_MILLIS);
+        BrokerXml config = new BrokerXml(listeners, maxPacket);
+        try {
+            // HiveMQ reads its configuration only from a file, and needs its directories only while it starts.
+            Path directory = Files.createTempDirectory("hereabouts-edge-");
+            try {
+                Files.writeString(directory.resolve("config.xml"), config.text());
+                config.secrets().forEach(System::setProperty);
+                return startIn(directory, listeners, initializer);
+            } finally {
+                config.secrets().keySet().forEach(System::clearProperty);
+                Utils.delete(directory.toFile());
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("Cannot write HiveMQ's configuration to java.io.tmpdir: " + e, e);
+        }
+    }
+
+    private static EmbeddedBroker startIn(Path directory, Listeners listeners, Consumer<Channel> initializer) throws InterruptedException {
+        EmbeddedHiveMQ hivemq = EmbeddedHiveMQ.builder()
+                .withConfigurationFolder(directory)
+                .withDataFolder(directory)
+                .withExtensionsFolder(directory)
+                .withoutLoggingBootstrap()
+                .build();
+        NewChannels.watch(hivemq.getMetricRegistry(), initializer);
+        var broker = new EmbeddedBroker(hivemq, listeners.host());
+        try {
+            hivemq.start().get();
+            return broker;
+        } catch (ExecutionException e) {
+            broker.close();
+            throw new IllegalStateException("HiveMQ did not start on " + listeners.addresses() + ": " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            broker.close();
+            throw e;
+        }
+    }
+
+    /** The port that each listener is bound to, in the order of {@link MqttListener}. */
+    public Map<MqttListener, Integer> ports() {
+        Map<MqttListener, Integer> ports = new EnumMap<>(MqttListener.class);
+        ((FullConfigurationService) Fields.get(hivemq, "configurationService")).listenerConfiguration().getListeners()
+                .forEach(listener -> ports.put(MqttListener.valueOf(listener.getName()), listener.getPort()));
+        return ports;
+    }
+
+    /** The port of the first listener. */
+    public int port() {
+        return ports().values().iterator().next();
+    }
+
+    /** HiveMQ's own metrics, which show how many subscriptions, messages and wills it stores. */
+    public MetricRegistry metrics() {
+        return hivemq.getMetricRegistry();
+    }
+
+    private Optional<String> checkListener() {
+        InetSocketAddress address = new InetSocketAddress(host, port());
+        if (address.getAddress() != null && address.getAddress().isAnyLocalAddress()) {
+            address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort());
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(address, CONNECT_TIMEOUT_MILLIS);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("MQTT clients cannot connect to " + address + ": " + e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            hivemq.close();
+        } catch (ExecutionException e) {
+            LOG.warn("HiveMQ did not stop cleanly: {}", String.valueOf(e.getCause()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.hereabouts.bridge.subscription;
+
+import io.hereabouts.model.topic.TopicFilter;
+
+/** The topics below {@code $hereabouts/}, which belong to the edge itself. Stateless. */
+public final class SystemTopics {
+
+    /**
+     * Prefix of the edge's own topics. Clients may not publish below it, and may subscribe only below {@link #STATUS}.
+     */
+    public static final String ROOT = "$hereabouts/";
+
+    /** Prefix of the topics on which clients receive the status of their neighborhoods. */
+    public static final String STATUS = ROOT + "neighborhoods/";
+
+    /**
+     * A topic filter on which nobody publishes, for neighborhoods that the edge wants to know but not to get
+     * publications for.
+     */
+    public static final TopicFilter ACCESS = TopicFilter.parse(ROOT + "access");
+
+
+
+
+    private SystemTopics() {}
+
+
+
+
+
+    /** True for topics below {@link #STATUS}. */
+    public static boolean isStatus(String topic) {
+        return topic.startsWith(STATUS);
+    }
+
+    /**
+     * The topic on which the client that chose this neighborhood-id receives the status of the neighborhood. What a
+     * topic name cannot have, and {@code %}, is percent-encoded.
+     */
+    public static String status(String neighborhoodId) {
+        return STATUS + neighborhoodId.replace("%", "%25").replace("+", "%2B").replace("#", "%23");
+    }
+
+}
