@@ -20,6 +20,7 @@
     <module>model</module>
     <module>testkit</module>
     <module>schemas</module>
+    <module>runtime</module>
     <module>mqtt-bridge</module>
     <module>resolver</module>
     <module>streams-router</module>
@@ -31,6 +32,7 @@
     <module>launcher</module>
     <module>perf</module>
     <module>cli</module>
+    <module>system-tests</module>
   </modules>
 
   <properties>
@@ -131,6 +133,7 @@
       <!-- our own modules -->
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-schemas</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-resolver</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-streams-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-mqtt-bridge</artifactId><version>${project.version}</version></dependency>

@@ -30,6 +30,6 @@ updates:
         update-types: ["version-update:semver-major"]
 
   - package-ecosystem: npm
-    directory: /launcher/src/test/clients
+    directory: /system-tests/src/test/clients
     schedule:
       interval: weekly

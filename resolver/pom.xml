@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-schemas</artifactId>
+      <artifactId>hereabouts-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>org.locationtech.jts</groupId>

@@ -9,19 +9,13 @@
   </parent>
   <artifactId>hereabouts-schemas</artifactId>
   <name>Hereabouts: schemas</name>
-  <description>What crosses a process boundary: Avro records, Kafka topic catalogue, serdes, user properties, JSON Schema</description>
+  <description>The records that cross a process boundary, their codecs, and the Kafka topics that hold them</description>
 
   <properties>
     <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
-    <dependency>
-      <groupId>com.hivemq</groupId>
-      <artifactId>hivemq-mqtt-client</artifactId>
-      <!-- for MqttFailures; by the modules that are MQTT clients -->
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-model</artifactId>
@@ -39,26 +33,6 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.smallrye.config</groupId>
-      <artifactId>smallrye-config</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.jetty</groupId>
-      <artifactId>jetty-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-testkit</artifactId>
       <scope>test</scope>
@@ -74,31 +48,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-test-common-runtime</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Has Confluent's registry client, which is not on Maven Central. Last, because it has copies of libraries. -->
-      <groupId>org.apache.flink</groupId>
-      <artifactId>flink-sql-avro-confluent-registry</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 

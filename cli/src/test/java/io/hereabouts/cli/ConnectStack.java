@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.TopicReader;
-import io.hereabouts.schemas.ops.Started;
-import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.Http;

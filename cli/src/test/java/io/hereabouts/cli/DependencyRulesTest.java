@@ -39,9 +39,9 @@ class DependencyRulesTest {
                     "org.jspecify..");
 
     @ArchTest
-    static final ArchRule schemasSeesTheModelOnly = noClasses()
+    static final ArchRule schemasAndRuntimeSeeNoFeature = noClasses()
             .that()
-            .resideInAPackage("io.hereabouts.schemas..")
+            .resideInAnyPackage("io.hereabouts.schemas..", "io.hereabouts.runtime..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(FEATURES);
@@ -108,7 +108,7 @@ class DependencyRulesTest {
     @ArchTest
     static final ArchRule onlyTheHttpServersSeeJetty = noClasses()
             .that()
-            .resideOutsideOfPackages("io.hereabouts.console..", "io.hereabouts.schemas.ops")
+            .resideOutsideOfPackages("io.hereabouts.console..", "io.hereabouts.runtime.ops")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.eclipse.jetty..");
@@ -116,7 +116,6 @@ class DependencyRulesTest {
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
             slices().matching("io.hereabouts.(**)").should().beFreeOfCycles();
-
 
     /** The harness measures against SQL of its own, and tests set up their databases. */
     @ArchTest

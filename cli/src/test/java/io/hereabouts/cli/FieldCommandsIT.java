@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.launcher.Component;
-import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Ports;
 import java.nio.file.Files;

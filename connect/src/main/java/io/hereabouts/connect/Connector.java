@@ -1,7 +1,7 @@
 package io.hereabouts.connect;
 
-import io.hereabouts.schemas.ops.Dependency;
-import io.hereabouts.schemas.ops.HealthCheck;
+import io.hereabouts.runtime.ops.Dependency;
+import io.hereabouts.runtime.ops.HealthCheck;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -1,7 +1,7 @@
 package io.hereabouts.connect;
 
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /** What a {@link Connector} is to do. */

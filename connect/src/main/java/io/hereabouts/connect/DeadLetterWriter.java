@@ -1,6 +1,6 @@
 package io.hereabouts.connect;
 
-import io.hereabouts.schemas.kafka.DeadLetters;
+import io.hereabouts.runtime.kafka.DeadLetters;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HashSet;
 import java.util.List;

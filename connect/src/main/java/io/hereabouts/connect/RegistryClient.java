@@ -3,7 +3,7 @@ package io.hereabouts.connect;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.hereabouts.schemas.ops.Dependency;
+import io.hereabouts.runtime.ops.Dependency;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -1,11 +1,11 @@
 package io.hereabouts.connect;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.Dependency;
 import io.hereabouts.schemas.avro.Envelope;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.ops.DaemonThreads;
-import io.hereabouts.schemas.ops.Dependency;
 import io.hereabouts.schemas.record.SchemaIds;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,14 +1,14 @@
 package io.hereabouts.connect;
 
-import io.hereabouts.schemas.kafka.ConsumerLag;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.ConsumerLag;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.ops.Dependency;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.kafka.TopicFollower;
-import io.hereabouts.schemas.kafka.TopicReader;
-import io.hereabouts.schemas.ops.Dependency;
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.hereabouts.connect;
 
 import io.hereabouts.replay.Mapping;
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.hereabouts.connect;
 
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.hereabouts.console;
 
 import io.hereabouts.bridge.security.Permission;
-import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.HttpStatusException;
 import io.javalin.http.HandlerType;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,16 +1,16 @@
 package io.hereabouts.console;
 
 import io.hereabouts.bridge.config.SecuritySettings;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.PemFiles;
+import io.hereabouts.runtime.settings.Problems;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.PemFiles;
-import io.hereabouts.schemas.settings.Problems;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldStatistics;
 import io.hereabouts.resolver.world.WorldUnavailableException;
-import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.HttpStatusException;
 import io.javalin.http.HandlerType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.resolver.world.memory.InMemoryWorld;
-import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.HttpStatusException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;

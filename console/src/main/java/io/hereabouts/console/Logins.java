@@ -6,7 +6,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.bridge.security.Permission;
-import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.HttpStatusException;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.hereabouts.console;
 
 import io.hereabouts.bridge.security.Permission;
-import io.hereabouts.schemas.kafka.GenerationsTopic;
-import io.hereabouts.schemas.kafka.KafkaPing;
+import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.kafka.KafkaPing;
+import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.ops.HttpStatusException;
 import io.javalin.http.HandlerType;
 import java.time.Duration;
 import java.util.Collection;

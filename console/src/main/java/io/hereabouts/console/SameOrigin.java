@@ -1,6 +1,6 @@
 package io.hereabouts.console;
 
-import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.HttpStatusException;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.hereabouts.console;
 
-import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.HttpStatusException;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.resolver.world.WorldUnavailableException;
-import io.hereabouts.schemas.ops.Shares;
+import io.hereabouts.runtime.ops.Shares;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.io.ByteArrayInputStream;

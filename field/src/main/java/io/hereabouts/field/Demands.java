@@ -75,8 +75,7 @@ final class Demands {
     /** @param answers the uplink's answer to a demand of this edge; null while it is awaited */
     void answer(Function<Demand, @Nullable Verdict> answers) {
         awaited.entrySet().removeIf(each -> {
-            Verdict verdict =
-                    own.containsKey(each.getKey()) ? answers.apply(each.getKey()) : Verdict.GRANTED;
+            Verdict verdict = own.containsKey(each.getKey()) ? answers.apply(each.getKey()) : Verdict.GRANTED;
             if (verdict != null) {
                 each.getValue().forEach(waiter -> waiter.complete(verdict));
             }

@@ -135,10 +135,7 @@ final class Downloader {
         try {
             connection.subscribe(demand.subscribe(names), verdict -> answered(demand, verdict));
         } catch (IllegalArgumentException e) {
-            answered(
-                    demand,
-                    new Verdict(
-                            ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, String.valueOf(e.getMessage())));
+            answered(demand, new Verdict(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, String.valueOf(e.getMessage())));
         }
     }
 
@@ -216,5 +213,4 @@ final class Downloader {
         }
         return true;
     }
-
 }

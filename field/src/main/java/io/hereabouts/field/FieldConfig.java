@@ -11,14 +11,14 @@ import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.overlay.transport.GroupKeys;
 import io.hereabouts.overlay.transport.Transport;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.ops.Urls;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.PemFiles;
+import io.hereabouts.runtime.settings.Problems;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.ops.Urls;
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.PemFiles;
-import io.hereabouts.schemas.settings.Problems;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -133,7 +133,8 @@ public record FieldConfig(
                 "edge.locate-entities needs the world model, which a field edge does not have");
         // Kafka is never contacted, and no session of another edge adopted
         return EdgeConfig.builder(id, settings, KafkaConnection.to("unused:0"))
-                .adoptAfter(ChronoUnit.MILLENNIA.getDuration()).build();
+                .adoptAfter(ChronoUnit.MILLENNIA.getDuration())
+                .build();
     }
 
     private static UplinkConfig uplink(StackSettings.Field field) throws InvalidSettingsException {

@@ -18,10 +18,10 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
-import io.hereabouts.schemas.ops.HealthCheck;
-import io.hereabouts.schemas.ops.OpsEndpoint;
-import io.hereabouts.schemas.ops.Shares;
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.Shares;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,10 +95,23 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         space.check();
         this.lastStatus = status(Optional.empty());
         this.group = config.group().map(settings -> new GroupMember(settings, parts, metrics));
-        var broker = new Broker(runtime, devices, security, publishing, table, subscriptions, dispatcher, shared, retained, stored, space::hasFailed);
+        var broker = new Broker(
+                runtime,
+                devices,
+                security,
+                publishing,
+                table,
+                subscriptions,
+                dispatcher,
+                shared,
+                retained,
+                stored,
+                space::hasFailed);
         router.addStatusListener(broker.statuses());
         group.ifPresent(member -> {
-            var roaming = new Roaming(parts, member, broker.sessions().transfer(), () -> dispatcher.position().offset());
+            var roaming = new Roaming(parts, member, broker.sessions().transfer(), () -> dispatcher
+                    .position()
+                    .offset());
             thread.execute(() -> {
                 member.start();
                 runtime.loop().execute(roaming::start);

@@ -7,7 +7,7 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.session.SessionLog;
 import io.hereabouts.bridge.session.SessionStore;
 import io.hereabouts.overlay.Codec;
-import io.hereabouts.schemas.kafka.SessionRegistry;
+import io.hereabouts.runtime.session.SessionRegistry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

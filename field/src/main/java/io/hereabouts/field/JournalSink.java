@@ -67,5 +67,4 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink {
     public long growth(@Nullable String user, RetainedKey key, int bytes) {
         return journal.retainedGrowth(user, key, bytes);
     }
-
 }

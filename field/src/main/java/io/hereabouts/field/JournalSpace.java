@@ -1,6 +1,6 @@
 package io.hereabouts.field;
 
-import io.hereabouts.schemas.ops.HealthCheck;
+import io.hereabouts.runtime.ops.HealthCheck;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;

@@ -41,7 +41,8 @@ final class LocalRouter implements Subscriptions.Requests {
         final long since = JournalThread.ticks();
 
         /** Null until the uplink has answered, or is known to be out of reach. */
-        @Nullable Verdict uplink;
+        @Nullable
+        Verdict uplink;
 
         Request(Interest interest) {
             this.interest = interest;
@@ -184,13 +185,13 @@ final class LocalRouter implements Subscriptions.Requests {
         try {
             if (status != null) {
                 for (StatusTopics statuses : statusListeners) {
-statuses.changed(
-                        inContact.getAsBoolean()
-                                ? status
-                                : NeighborhoodStatus.newBuilder(status)
-                                        .setFailure(OUTDATED)
-                                        .build());
-}
+                    statuses.changed(
+                            inContact.getAsBoolean()
+                                    ? status
+                                    : NeighborhoodStatus.newBuilder(status)
+                                            .setFailure(OUTDATED)
+                                            .build());
+                }
             }
         } catch (UndecodableException e) {
             runtime.metrics().ignored("undecodable");

@@ -17,7 +17,7 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.Mqtt5Unsubscribe;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.subscription.Verdict;
-import io.hereabouts.schemas.mqtt.MqttFailures;
+import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.reactivex.disposables.CompositeDisposable;

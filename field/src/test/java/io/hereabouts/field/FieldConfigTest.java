@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.overlay.transport.GroupKeys;
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.process.ParentProcess;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.hereabouts.launcher;
 
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.Entity;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;

@@ -6,12 +6,12 @@ import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.postgis.PostgisConnection;
 import io.hereabouts.router.RouterConfig;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Problems;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.Problems;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
 
 /**
  * The configuration of each feature, made from the settings that a user writes. Everything that is wrong is reported
@@ -56,8 +56,8 @@ public record Wiring(
         PostgisConnection postgis =
                 problems.collect(() -> postgis(settings.world().postgis()));
         RouterConfig router = problems.collect(() -> router(settings.router(), kafka, topics));
-        problems.collect(() -> EdgeConfig.of(
-                settings.edge().id().map(EdgeId::of).orElse(UNNAMED), settings, kafka));
+        problems.collect(
+                () -> EdgeConfig.of(settings.edge().id().map(EdgeId::of).orElse(UNNAMED), settings, kafka));
         problems.collect(() -> Settings.opsAddress(settings));
         problems.throwIfAny();
         return new Wiring(kafka, topics, resolver, resolution, postgis, router, settings);

@@ -7,7 +7,7 @@ import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.resolver.world.feed.EntityMirror;
 import io.hereabouts.resolver.world.feed.WorldWriter;
 import io.hereabouts.resolver.world.postgis.PostgisWorld;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings;
 
 /**
  * Writes entities to a world: to the Kafka topic {@code entities}, which feeds worlds in memory; or to PostGIS, and

@@ -48,7 +48,18 @@ public final class Broker {
      * @param retained sends retained messages to new subscriptions
      * @param storeDown whether the session store is known to be unavailable
      */
-    public Broker(EdgeRuntime runtime, Devices devices, Security security, Publishing publishing, SessionTable table, Subscriptions subscriptions, DeliveryDispatcher dispatcher, SharedSubscriptions shared, SubscriptionListener retained, SessionStore store, BooleanSupplier storeDown) {
+    public Broker(
+            EdgeRuntime runtime,
+            Devices devices,
+            Security security,
+            Publishing publishing,
+            SessionTable table,
+            Subscriptions subscriptions,
+            DeliveryDispatcher dispatcher,
+            SharedSubscriptions shared,
+            SubscriptionListener retained,
+            SessionStore store,
+            BooleanSupplier storeDown) {
         this.runtime = runtime;
         this.devices = devices;
         this.security = security;
@@ -57,12 +68,15 @@ public final class Broker {
         this.named = new NamedSubscriptions(runtime, devices, security, subscriptions.table());
         var authorizer = new SessionAuthorizer(runtime, security, table, subscriptions.table());
         var wills = new WillWriter(runtime, publishing, security::mayPublishWill);
-        var features = new Sessions.Features(table, subscriptions, dispatcher, shared, wills, List.of(authorizer, statuses, named));
+        var features = new Sessions.Features(
+                table, subscriptions, dispatcher, shared, wills, List.of(authorizer, statuses, named));
         this.sessions = new Sessions(runtime, store, features, storeDown);
-        this.subscribing = new SubscriptionService(runtime, subscriptions, sessions.storage(), List.of(statuses, retained, named, authorizer));
+        this.subscribing = new SubscriptionService(
+                runtime, subscriptions, sessions.storage(), List.of(statuses, retained, named, authorizer));
         named.follow(subscribing);
         authorizer.follow(sessions);
-        this.clients = new ClientReports(runtime.loop(), sessions.directory(), subscriptions, dispatcher.outboxes(), devices);
+        this.clients =
+                new ClientReports(runtime.loop(), sessions.directory(), subscriptions, dispatcher.outboxes(), devices);
     }
 
     public Sessions sessions() {
@@ -93,7 +107,8 @@ public final class Broker {
      * @throws IllegalStateException if HiveMQ does not start
      */
     public EmbeddedBroker start(Optional<FieldEdges> fieldEdges) throws InterruptedException {
-        var connections = new Connections(runtime, security, devices, sessions, publishing, subscribing, named, statuses, fieldEdges);
+        var connections = new Connections(
+                runtime, security, devices, sessions, publishing, subscribing, named, statuses, fieldEdges);
         EmbeddedBroker hivemq = EmbeddedBroker.launch(runtime, connections);
         runtime.start();
         return hivemq;

@@ -24,10 +24,10 @@ import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.SessionTopic;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
+import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.kafka.Generations;
-import io.hereabouts.schemas.ops.HealthCheck;
-import io.hereabouts.schemas.ops.OpsEndpoint;
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.util.List;
@@ -40,7 +40,6 @@ import java.util.concurrent.CompletionStage;
  * clients' subscriptions. Closing it stops everything that it has started, in reverse order. Thread-safe.
  */
 public final class Edge implements AutoCloseable, HealthCheck {
-
 
     /** Visible to tests, which keep its thread busy. */
     final EdgeRuntime runtime;
@@ -81,10 +80,33 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var consumer = new DeliveryConsumer(runtime, sessionTopic.checkpoint());
         var dispatcher = new DeliveryDispatcher(
                 table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
-        var broker = new Broker(runtime, devices, security, publishing, table, subscriptions, dispatcher, shared, retained, sessionTopic, producers.kafkaDown());
-        var fieldEdges = Optional.of(new FieldEdges(runtime, sessionTopic.peers().registry(), broker.sessions(), subscriptions.table(), broker.statuses(), generations));
+        var broker = new Broker(
+                runtime,
+                devices,
+                security,
+                publishing,
+                table,
+                subscriptions,
+                dispatcher,
+                shared,
+                retained,
+                sessionTopic,
+                producers.kafkaDown());
+        var fieldEdges = Optional.of(new FieldEdges(
+                runtime,
+                sessionTopic.peers().registry(),
+                broker.sessions(),
+                subscriptions.table(),
+                broker.statuses(),
+                generations));
         store.withdrawStale();
-        consumer.follow(new DeliveryConsumer.Targets(dispatcher, subscriptions, broker.subscribing(), broker.statuses(), broker.sessions()::interestsChanged, shared::capacity));
+        consumer.follow(new DeliveryConsumer.Targets(
+                dispatcher,
+                subscriptions,
+                broker.subscribing(),
+                broker.statuses(),
+                broker.sessions()::interestsChanged,
+                shared::capacity));
         retained.start(dispatcher::position);
         this.runtime = runtime;
         this.clients = broker.clients();

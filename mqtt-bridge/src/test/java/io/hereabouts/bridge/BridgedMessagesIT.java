@@ -167,8 +167,7 @@ class BridgedMessagesIT {
     @Test
     @Tag("slow")
     void shouldDropRetainedMessagesThatWereClearedDuringALongDowntime(@TempDir Path directory) throws Exception {
-        UnaryOperator<EdgeConfig.Builder> persistent =
-                b -> b;
+        UnaryOperator<EdgeConfig.Builder> persistent = b -> b;
         Edge away = stack.edge("away", persistent);
         MqttTestClient here = stack.client(edge("here"), "here");
         for (String topic : List.of("chat/cleared", "chat/replaced")) {

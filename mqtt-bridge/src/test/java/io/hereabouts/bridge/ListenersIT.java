@@ -13,8 +13,8 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAckReasonCode;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.config.Listeners.Store;
-import io.hereabouts.schemas.settings.StackSettings.ClientCertificate;
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.runtime.settings.StackSettings.ClientCertificate;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
 import java.util.Map;
@@ -26,8 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class ListenersIT {
-
-
 
     private static MqttTestClient client(int port, Store trust, @Nullable Store key) {
         MqttClientSslConfigBuilder ssl = MqttClientSslConfig.builder().trustManagerFactory(TestKeys.trust(trust));
@@ -54,7 +52,7 @@ class ListenersIT {
                 0,
                 false);
         try (EdgeStack stack = new EdgeStack()) {
-Edge edge = stack.edge("e", config -> config.listen(listeners));
+            Edge edge = stack.edge("e", config -> config.listen(listeners));
             MqttTestClient known = client(edge.port(), trust, sensor);
             known.connect();
             known.disconnect();
@@ -70,7 +68,7 @@ Edge edge = stack.edge("e", config -> config.listen(listeners));
         Listeners listeners =
                 new Listeners("localhost", Map.of(MqttListener.TCP, 0), "/mqtt", Optional.empty(), 2, false);
         try (EdgeStack stack = new EdgeStack()) {
-Edge edge = stack.edge("e", config -> config.listen(listeners));
+            Edge edge = stack.edge("e", config -> config.listen(listeners));
             MqttTestClient first = MqttTestClient.connected(edge.port(), "first");
             MqttTestClient second = MqttTestClient.connected(edge.port(), "second");
             Mqtt5ConnAckException refused = catchThrowableOfType(
@@ -79,8 +77,8 @@ Edge edge = stack.edge("e", config -> config.listen(listeners));
 
             first.disconnect();
             await().ignoreExceptionsInstanceOf(Mqtt5ConnAckException.class)
-                    .untilAsserted(() ->
-                            MqttTestClient.connected(edge.port(), "third").disconnect());
+                    .untilAsserted(
+                            () -> MqttTestClient.connected(edge.port(), "third").disconnect());
             second.disconnect();
         }
     }

@@ -54,8 +54,7 @@ class RoamingIT {
     }
 
     private Edge edge(String id) {
-        return stack.edge(
-                id, b -> b.adoptAfter(Duration.ofSeconds(5)));
+        return stack.edge(id, b -> b.adoptAfter(Duration.ofSeconds(5)));
     }
 
     private static MqttTestClient resume(Edge edge, String id) {

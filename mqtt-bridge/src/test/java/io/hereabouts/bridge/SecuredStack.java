@@ -10,10 +10,10 @@ import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.config.Listeners.Store;
 import io.hereabouts.bridge.config.SecuritySettings;
 import io.hereabouts.bridge.security.Tokens;
+import io.hereabouts.runtime.settings.StackSettings.ClientCertificate;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.record.Framing;
-import io.hereabouts.schemas.settings.StackSettings.ClientCertificate;
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -123,8 +123,7 @@ final class SecuredStack implements AutoCloseable {
                 Optional.of(tls),
                 0,
                 proxyProtocol);
-        this.edge = stack.edge("secured", b -> b.listen(listeners)
-                .security(security()));
+        this.edge = stack.edge("secured", b -> b.listen(listeners).security(security()));
     }
 
     /** One more edge with the same security file. */
@@ -144,8 +143,7 @@ final class SecuredStack implements AutoCloseable {
 
     /** The same, with sessions that outlive it: to be closed and started again. */
     Edge persistentEdge(String name) {
-        return stack.edge(
-                name, b -> b.security(security()));
+        return stack.edge(name, b -> b.security(security()));
     }
 
     private Optional<SecuritySettings> security() {

@@ -13,7 +13,7 @@ import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.security.Tokens;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;

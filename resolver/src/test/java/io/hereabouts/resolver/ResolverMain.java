@@ -7,7 +7,7 @@ import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.resolver.world.postgis.PostgisConnection;
 import io.hereabouts.resolver.world.postgis.PostgisWorld;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.testkit.process.ChildProcess;

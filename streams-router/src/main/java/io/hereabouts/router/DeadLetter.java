@@ -1,6 +1,6 @@
 package io.hereabouts.router;
 
-import io.hereabouts.schemas.kafka.DeadLetters;
+import io.hereabouts.runtime.kafka.DeadLetters;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;

@@ -1,9 +1,9 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.kafka.EdgesLog;
-import io.hereabouts.schemas.kafka.TopicFollower;
-import io.hereabouts.schemas.ops.HealthCheck;
+import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.ops.HealthCheck;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.index.FilterIndex;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.ops.DaemonThreads;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;
 import java.util.Map;

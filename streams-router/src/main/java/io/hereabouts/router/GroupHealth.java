@@ -1,6 +1,6 @@
 package io.hereabouts.router;
 
-import io.hereabouts.schemas.kafka.KafkaPing;
+import io.hereabouts.runtime.kafka.KafkaPing;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

@@ -1,9 +1,9 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.ops.DaemonThreads;
-import io.hereabouts.schemas.ops.HealthCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.hereabouts.router;
 
-import io.hereabouts.schemas.kafka.ConsumerLag;
-import io.hereabouts.schemas.kafka.PerGeneration;
-import io.hereabouts.schemas.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.ConsumerLag;
+import io.hereabouts.runtime.kafka.PerGeneration;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;

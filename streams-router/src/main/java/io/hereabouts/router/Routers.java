@@ -1,8 +1,8 @@
 package io.hereabouts.router;
 
+import io.hereabouts.runtime.kafka.PerGeneration;
+import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.kafka.Generation;
-import io.hereabouts.schemas.kafka.PerGeneration;
-import io.hereabouts.schemas.ops.HealthCheck;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;

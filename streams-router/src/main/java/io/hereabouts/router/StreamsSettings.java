@@ -1,6 +1,6 @@
 package io.hereabouts.router;
 
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -61,7 +61,7 @@ public final class StreamsSettings {
         producer(s, ProducerConfig.ACKS_CONFIG, "all");
         // Without it, a retry after a change of leader can reorder deliveries, and edges drop the overtaken ones.
         producer(s, ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
-        producer(s, ProducerConfig.MAX_REQUEST_SIZE_CONFIG, KafkaConnection.MAX_FILTER_RECORD_BYTES + 65_536);
+        producer(s, ProducerConfig.MAX_REQUEST_SIZE_CONFIG, TopicCatalogue.MAX_FILTER_RECORD_BYTES + 65_536);
 
         Properties properties = new Properties();
         properties.putAll(s);

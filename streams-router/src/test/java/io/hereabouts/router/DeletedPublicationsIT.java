@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.router.RouterConfig.Guarantee;
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -1,6 +1,6 @@
 package io.hereabouts.router;
 
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.util.HashMap;
 import java.util.Map;

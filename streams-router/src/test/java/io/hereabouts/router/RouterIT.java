@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -183,7 +183,7 @@ class RouterIT {
             publisher.raw(1, null, good);
             publisher.raw(1, utf8(car), null);
             publisher.raw(1, utf8(car), "{\"speed\": 3}".getBytes(StandardCharsets.UTF_8));
-            publisher.raw(1, utf8(car), new byte[KafkaConnection.MAX_FILTER_RECORD_BYTES + 65_400]);
+            publisher.raw(1, utf8(car), new byte[TopicCatalogue.MAX_FILTER_RECORD_BYTES + 65_400]);
             RecordMetadata wrong = publisher.raw(2, utf8(car), good);
             publisher.publishNow(car, "a", "goes on");
             e1.await("what is right", SOON, () -> e1.log().received().containsKey("goes on"));

@@ -3,7 +3,7 @@ package io.hereabouts.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.router.RouterConfig.Guarantee;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.process.ChildProcess;

@@ -1,7 +1,7 @@
 package io.hereabouts.router;
 
 import io.hereabouts.router.RouterConfig.Guarantee;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.router.RouterConfig.Guarantee;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.avro.Owner;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.kafka.TestKafka;

@@ -3,12 +3,12 @@ package io.hereabouts.router;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.kafka.Generations;
-import io.hereabouts.schemas.kafka.GenerationsTopic;
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.ops.Started;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

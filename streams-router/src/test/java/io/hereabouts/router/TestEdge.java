@@ -1,9 +1,9 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
 import java.util.List;

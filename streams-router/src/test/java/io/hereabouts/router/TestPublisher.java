@@ -1,7 +1,7 @@
 package io.hereabouts.router;
 
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.schemas.mqtt.MqttFailures;
+import io.hereabouts.runtime.mqtt.MqttFailures;
 import java.util.Locale;
 
 /**

@@ -2,8 +2,8 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.bridge.diagnostics.Paging;
-import io.hereabouts.schemas.ops.ClientInfo;
-import io.hereabouts.schemas.ops.SubscriptionInfo;
+import io.hereabouts.runtime.ops.ClientInfo;
+import io.hereabouts.runtime.ops.SubscriptionInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

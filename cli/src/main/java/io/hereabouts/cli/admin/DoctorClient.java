@@ -9,7 +9,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.MqttOptions;
-import io.hereabouts.schemas.mqtt.MqttFailures;
+import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

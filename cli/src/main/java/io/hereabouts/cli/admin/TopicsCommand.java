@@ -2,12 +2,12 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.SettingsOptions;
-import io.hereabouts.schemas.kafka.Durability;
-import io.hereabouts.schemas.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.Durability;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;

@@ -10,7 +10,7 @@ import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.model.topic.TopicName;
-import io.hereabouts.schemas.mqtt.MqttFailures;
+import io.hereabouts.runtime.mqtt.MqttFailures;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

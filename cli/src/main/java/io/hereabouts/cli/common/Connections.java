@@ -4,10 +4,10 @@ import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.launcher.WorldTarget;
 import io.hereabouts.resolver.world.WorldUnavailableException;
-import io.hereabouts.schemas.kafka.KafkaPing;
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.kafka.KafkaPing;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.time.Duration;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.hereabouts.cli.common;
 import com.hivemq.client.mqtt.MqttClientSslConfig;
 import com.hivemq.client.mqtt.MqttClientSslConfigBuilder;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
-import io.hereabouts.schemas.settings.PemFiles;
+import io.hereabouts.runtime.settings.PemFiles;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

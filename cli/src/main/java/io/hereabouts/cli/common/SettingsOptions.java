@@ -1,8 +1,8 @@
 package io.hereabouts.cli.common;
 
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.hereabouts.replay.Mapping;
 import io.hereabouts.replay.Pace;
 import io.hereabouts.replay.ReplayConfig;
 import io.hereabouts.replay.Speed;
-import io.hereabouts.schemas.settings.DurationConverter;
+import io.hereabouts.runtime.settings.DurationConverter;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.hereabouts.cli.run;
 
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Component;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

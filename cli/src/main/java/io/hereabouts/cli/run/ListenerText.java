@@ -1,6 +1,6 @@
 package io.hereabouts.cli.run;
 
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -4,7 +4,7 @@ import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.WorldFile;
 import io.hereabouts.resolver.world.postgis.PostgisConnection;
 import io.hereabouts.resolver.world.postgis.PostgisQuery;
-import io.hereabouts.schemas.ops.Urls;
+import io.hereabouts.runtime.ops.Urls;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

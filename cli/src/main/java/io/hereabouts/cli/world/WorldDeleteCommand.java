@@ -11,7 +11,7 @@ import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.launcher.WorldTarget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.exporting.GeoJsonExport;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.io.BufferedWriter;
 import java.io.FilterWriter;
 import java.io.IOException;

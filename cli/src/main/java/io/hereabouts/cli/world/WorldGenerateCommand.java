@@ -7,7 +7,7 @@ import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldTarget;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

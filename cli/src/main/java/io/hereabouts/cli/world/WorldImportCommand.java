@@ -15,7 +15,7 @@ import io.hereabouts.resolver.importing.ImportScope;
 import io.hereabouts.resolver.importing.ImportSummary;
 import io.hereabouts.resolver.importing.SourceUnavailableException;
 import io.hereabouts.resolver.importing.WorldFile;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.model.entity.Category;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;

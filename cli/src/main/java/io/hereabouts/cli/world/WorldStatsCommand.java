@@ -6,7 +6,7 @@ import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.resolver.world.WorldStatistics;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;

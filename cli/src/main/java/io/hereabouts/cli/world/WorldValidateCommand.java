@@ -13,7 +13,7 @@ import io.hereabouts.model.entity.GeometryRules;
 import io.hereabouts.resolver.importing.Feature;
 import io.hereabouts.resolver.importing.ImportSummary;
 import io.hereabouts.resolver.importing.SourceUnavailableException;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.hereabouts.launcher.expansion;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.kafka.EdgeRegistry;
-import io.hereabouts.schemas.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.EdgeRegistry;
+import io.hereabouts.runtime.kafka.EdgesLog;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.hereabouts.launcher.expansion;
 
 import io.hereabouts.launcher.Wiring;
-import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
-import io.hereabouts.schemas.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.EdgeRegistry.Lease;
+import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
-import io.hereabouts.schemas.kafka.GenerationsTopic;
-import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
 import java.util.ArrayList;

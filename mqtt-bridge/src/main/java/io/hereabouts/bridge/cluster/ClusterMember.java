@@ -6,7 +6,7 @@ import io.hereabouts.bridge.runtime.CompactedTopicWriter;
 import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.subscription.Subscriptions;
-import io.hereabouts.schemas.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Generations;
 import java.time.Duration;
 import java.util.Locale;
@@ -126,7 +126,6 @@ public final class ClusterMember {
     public void advertise(String http) {
         runtime.loop().execute(() -> lease.advertise(http));
     }
-
 
     /** Asks on the edge's thread, which also shows that the thread makes progress. */
     private Optional<String> checkLease() {

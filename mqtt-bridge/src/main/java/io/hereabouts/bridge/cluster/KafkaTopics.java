@@ -2,10 +2,10 @@ package io.hereabouts.bridge.cluster;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Generations;
-import io.hereabouts.schemas.kafka.GenerationsTopic;
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import java.time.Duration;

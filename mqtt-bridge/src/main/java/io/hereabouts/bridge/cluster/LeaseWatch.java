@@ -1,11 +1,11 @@
 package io.hereabouts.bridge.cluster;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.kafka.EdgeEvent;
-import io.hereabouts.schemas.kafka.EdgeRegistry;
-import io.hereabouts.schemas.kafka.EdgesLog;
-import io.hereabouts.schemas.kafka.TopicFollower;
-import io.hereabouts.schemas.ops.HealthCheck;
+import io.hereabouts.runtime.kafka.EdgeEvent;
+import io.hereabouts.runtime.kafka.EdgeRegistry;
+import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.ops.HealthCheck;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;

@@ -2,13 +2,13 @@ package io.hereabouts.bridge.config;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
     private static final int MAX_WINDOW = 16_384;
 
     private static final Duration ADOPT_AFTER = Duration.ofMinutes(5);
-
 
     /** The Kafka cluster, and the Kafka topics in it. */
     public record Cluster(KafkaConnection kafka, TopicCatalogue topics) {}
@@ -104,11 +103,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
      * @param retainedBytes memory for retained publications
      * @param strictEntities whether a publication about an entity that the world does not have is refused
      */
-    public record Publish(
-            long qos0Bytes,
-            long retainedBytes,
-            boolean strictEntities,
-            Locations locations) {}
+    public record Publish(long qos0Bytes, long retainedBytes, boolean strictEntities, Locations locations) {}
 
     /**
      * Where publications are that have no location of their own.
@@ -168,7 +163,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         return mqtt.names();
     }
 
-
     /** Begins with the defaults, listening on any free port of localhost. */
     public static Builder builder(EdgeId edge, KafkaConnection kafka, TopicCatalogue topics) {
         return new Builder(edge, new Cluster(kafka, topics));
@@ -222,8 +216,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
     public static EdgeId id(StackSettings settings, Path directory) throws IOException {
         return EdgeIds.of(settings, directory);
     }
-
-
 
     private static Optional<SecuritySettings> security(StackSettings settings) {
         return settings.security()
@@ -295,7 +287,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             listeners = value;
             return this;
         }
-
 
         public Builder maxPacket(int value) {
             maxPacket = value;
@@ -377,7 +368,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return this;
         }
 
-
         public Builder qos0Bytes(long value) {
             qos0Bytes = value;
             return this;
@@ -408,7 +398,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return this;
         }
 
-
         /** @throws IllegalArgumentException with everything that is wrong */
         public EdgeConfig build() {
             return new EdgeConfig(
@@ -418,10 +407,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
                     new Timing(publishTimeout, subscribeTimeout, retry, heartbeat, reconcile, adoptAfter),
                     new Queues(window, queueMessages, queueBytes, bufferBytes, discardOldest, disconnectSlow),
                     new Publish(
-                            qos0Bytes,
-                            retainedBytes,
-                            strictEntities,
-                            new Locations(locateEntities, locationMaxAge)));
+                            qos0Bytes, retainedBytes, strictEntities, new Locations(locateEntities, locationMaxAge)));
         }
     }
 }

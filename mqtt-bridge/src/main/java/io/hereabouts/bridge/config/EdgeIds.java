@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.config;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.config;
 
-import io.hereabouts.schemas.settings.StackSettings;
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

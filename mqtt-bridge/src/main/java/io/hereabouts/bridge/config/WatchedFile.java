@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.config;
 
-import io.hereabouts.schemas.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

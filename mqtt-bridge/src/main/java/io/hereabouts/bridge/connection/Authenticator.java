@@ -29,8 +29,13 @@ import javax.naming.ldap.Rdn;
 final class Authenticator {
 
     private static final long TIMEOUT_SECONDS = 10;
-    private static final Denied RATE_LIMITED = new Denied("many_failures", ReasonCode.CONNECTION_RATE_EXCEEDED, "too many CONNECTs with wrong credentials from this address, try again later", "not checked");
-    private static final Denied BUSY = new Denied("busy", ReasonCode.SERVER_BUSY, "too many CONNECTs are being checked, try again later", "not checked");
+    private static final Denied RATE_LIMITED = new Denied(
+            "many_failures",
+            ReasonCode.CONNECTION_RATE_EXCEEDED,
+            "too many CONNECTs with wrong credentials from this address, try again later",
+            "not checked");
+    private static final Denied BUSY = new Denied(
+            "busy", ReasonCode.SERVER_BUSY, "too many CONNECTs are being checked, try again later", "not checked");
 
     private final AccessControl access;
     private final Refusals refusals;
@@ -44,7 +49,10 @@ final class Authenticator {
 
     /** Checks the credentials on another thread. The result never fails. */
     CompletableFuture<AuthenticationResult> authenticate(ConnectPacket connect, Transport transport) {
-        Optional<String> commonName = transport.certificate().filter(certificate -> access.userFromCertificate()).map(Authenticator::commonName);
+        Optional<String> commonName = transport
+                .certificate()
+                .filter(certificate -> access.userFromCertificate())
+                .map(Authenticator::commonName);
         var credentials = new Credentials(connect.client(), commonName, connect.userName(), connect.password());
         CompletableFuture<AuthenticationResult> result = new CompletableFuture<>();
         if (access.isRateLimited(transport.address())) {
@@ -58,10 +66,12 @@ final class Authenticator {
     /** Watches the admission of an open connection until that connection is closed. */
     void watch(Connection connection) {
         Client client = connection.client();
-        Optional<Future<?>> expiry = client.admission().flatMap(Admission::expires).map(when -> access.at(when, () -> {
-            refusals.countAndLog(client, "connection", "expired", "the token has expired");
-            connection.disconnect(ReasonCode.MAXIMUM_CONNECT_TIME, "the token has expired");
-        }));
+        Optional<Future<?>> expiry = client.admission()
+                .flatMap(Admission::expires)
+                .map(when -> access.at(when, () -> {
+                    refusals.countAndLog(client, "connection", "expired", "the token has expired");
+                    connection.disconnect(ReasonCode.MAXIMUM_CONNECT_TIME, "the token has expired");
+                }));
         watched.add(connection);
         connection.onClose(() -> {
             watched.remove(connection);
@@ -78,7 +88,11 @@ final class Authenticator {
         if (acl.equals(Optional.of(before.acl()))) {
             return;
         }
-        refusals.countAndLog(connection.client(), "connection", acl.isEmpty() ? "not_admitted" : "acl_changed", "the security file has changed");
+        refusals.countAndLog(
+                connection.client(),
+                "connection",
+                acl.isEmpty() ? "not_admitted" : "acl_changed",
+                "the security file has changed");
         if (acl.isPresent()) {
             connection.endSession(ReasonCode.ADMINISTRATIVE_ACTION, "the client's ACL has changed, connect again");
         } else if (access.hasSameAcl(admission, before.acl().digest(admission.user()))) {

@@ -18,10 +18,17 @@ import org.jspecify.annotations.Nullable;
  * @param user the authenticated user; before authentication and without a security file, the user name in the CONNECT
  * @param admitted the result of the authentication; empty before it, and without a security file
  */
-record Client(String id, long connection, MqttProtocol protocol, String address, String user, Optional<AuthenticationResult.Admitted> admitted) {
+record Client(
+        String id,
+        long connection,
+        MqttProtocol protocol,
+        String address,
+        String user,
+        Optional<AuthenticationResult.Admitted> admitted) {
 
     Client authenticated(AuthenticationResult.Admitted result) {
-        return new Client(id, connection, protocol, address, result.admission().user().orElse(""), Optional.of(result));
+        return new Client(
+                id, connection, protocol, address, result.admission().user().orElse(""), Optional.of(result));
     }
 
     Optional<Acl> acl() {
@@ -32,12 +39,14 @@ record Client(String id, long connection, MqttProtocol protocol, String address,
         return admitted.map(AuthenticationResult.Admitted::admission);
     }
 
-    @Nullable StoredAdmission storedAdmission() {
+    @Nullable
+    StoredAdmission storedAdmission() {
         return admitted.map(result -> result.admission().toRecord(result.acl())).orElse(null);
     }
 
     /** The user who is charged for shared budgets; empty for an anonymous client, and null without a security file. */
-    @Nullable String chargedUser() {
+    @Nullable
+    String chargedUser() {
         return admitted.isPresent() ? user : null;
     }
 
@@ -48,7 +57,8 @@ record Client(String id, long connection, MqttProtocol protocol, String address,
     /** Refuses a location from a client whose location is pinned by the security file. */
     void checkMayReportLocation() throws RefusedException {
         if (acl().flatMap(Acl::pinned).isPresent()) {
-            throw new RefusedException(Reason.NOT_AUTHORIZED, "not authorized to report a location: that of this user is pinned");
+            throw new RefusedException(
+                    Reason.NOT_AUTHORIZED, "not authorized to report a location: that of this user is pinned");
         }
     }
 }

@@ -38,7 +38,17 @@ final class Connection implements ClientConnection, Transport.Listener {
 
     private volatile boolean endsSession;
 
-    Connection(Client client, Transport transport, Request request, Link.Options options, Consumer<Connection> onOpen, Acceptor acceptor, Sessions sessions, Refusals refusals, Executor loop, InstantSource clock) {
+    Connection(
+            Client client,
+            Transport transport,
+            Request request,
+            Link.Options options,
+            Consumer<Connection> onOpen,
+            Acceptor acceptor,
+            Sessions sessions,
+            Refusals refusals,
+            Executor loop,
+            InstantSource clock) {
         this.client = client;
         this.transport = transport;
         this.request = request;
@@ -126,7 +136,12 @@ final class Connection implements ClientConnection, Transport.Listener {
 
     @Override
     public void send(List<Outbound> packets, @Nullable Runnable written) {
-        transport.send(client.isFieldEdge() ? packets.stream().map(packet -> UplinkIntake.wrap(packet, clock.millis())).toList() : packets,
+        transport.send(
+                client.isFieldEdge()
+                        ? packets.stream()
+                                .map(packet -> UplinkIntake.wrap(packet, clock.millis()))
+                                .toList()
+                        : packets,
                 written == null ? null : () -> loop.execute(written));
     }
 

@@ -39,11 +39,17 @@ final class ConnectionLocation {
     private boolean durable;
 
     /** Begins with the location of the session, or that of the CONNECT. For the edge's thread. */
-    ConnectionLocation(Client client, @Nullable ReportedLocation reported, Optional<Duration> maxAge, SubscriptionService subscriptions, EdgeLoop loop, InstantSource clock) {
+    ConnectionLocation(
+            Client client,
+            @Nullable ReportedLocation reported,
+            Optional<Duration> maxAge,
+            SubscriptionService subscriptions,
+            EdgeLoop loop,
+            InstantSource clock) {
         Optional<Location> fixed = client.acl().flatMap(Acl::pinned);
         this.loop = loop;
-this.clock = clock;
-this.maxAge = maxAge;
+        this.clock = clock;
+        this.maxAge = maxAge;
         this.subscriptions = subscriptions;
         this.client = client;
         this.last = fixed.map(LastLocation::pinned)
@@ -58,12 +64,8 @@ this.maxAge = maxAge;
 
     /** Null if it has none, or only one that is too old. */
     synchronized @Nullable ReportedLocation current() {
-        return last != null
-                        && last.isFresh(maxAge, clock.millis())
-                ? last.reported()
-                : null;
+        return last != null && last.isFresh(maxAge, clock.millis()) ? last.reported() : null;
     }
-
 
     /** Takes the payload of a PUBLISH to {@link #TOPIC}; see {@link #move}. */
     CompletableFuture<Void> report(String payload, OptionalLong eventTime, boolean acknowledged)

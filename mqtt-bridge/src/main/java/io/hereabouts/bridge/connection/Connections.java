@@ -22,10 +22,10 @@ import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import io.hereabouts.schemas.ops.DaemonThreads;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +66,16 @@ public final class Connections {
     private final ExecutorService parsers;
 
     /** @param fieldEdges empty if this edge cannot be the uplink of field edges */
-    public Connections(EdgeRuntime runtime, Security security, Devices devices, Sessions sessions, Publishing publishing, SubscriptionService subscriptions, NamedSubscriptions named, StatusTopics statuses, Optional<FieldEdges> fieldEdges) {
+    public Connections(
+            EdgeRuntime runtime,
+            Security security,
+            Devices devices,
+            Sessions sessions,
+            Publishing publishing,
+            SubscriptionService subscriptions,
+            NamedSubscriptions named,
+            StatusTopics statuses,
+            Optional<FieldEdges> fieldEdges) {
         this.config = runtime.config();
         this.loop = runtime.loop();
         this.clock = runtime.clock();
@@ -81,14 +90,21 @@ public final class Connections {
         this.authenticator = security.access().map(access -> new Authenticator(access, refusals));
         this.reader = new PublicationReader(config, clock, runtime.metrics(), security, publishing, devices);
         this.subscribeRules = new SubscribeRules(config.mqtt().descriptors(), config.names(), named, security);
-        this.parsers = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors(), DaemonThreads.named(runtime.clientId("parser")));
+        this.parsers = Executors.newFixedThreadPool(
+                Runtime.getRuntime().availableProcessors(), DaemonThreads.named(runtime.clientId("parser")));
         runtime.own(parsers::shutdownNow);
         runtime.watchdog().watch("the pool that parses subscriptions", parsers);
     }
 
     /** Processes the CONNECT of a new connection. The transport is later either accepted or refused. */
     public void connect(ConnectPacket packet, Transport transport) {
-        var client = new Client(packet.client(), lastConnection.incrementAndGet(), packet.protocol(), transport.address(), packet.userName().orElse(""), Optional.empty());
+        var client = new Client(
+                packet.client(),
+                lastConnection.incrementAndGet(),
+                packet.protocol(),
+                transport.address(),
+                packet.userName().orElse(""),
+                Optional.empty());
         var unused = authenticate(client, packet, transport)
                 .thenApplyAsync(authenticated -> check(authenticated, packet, transport), parsers)
                 .thenCompose(this::checkOwner)
@@ -101,7 +117,10 @@ public final class Connections {
 
     private CompletableFuture<Client> authenticate(Client client, ConnectPacket packet, Transport transport) {
         if (packet.authenticationMethod().isPresent()) {
-            return CompletableFuture.failedFuture(new DeniedException("authentication_method", ReasonCode.BAD_AUTHENTICATION_METHOD, "no Authentication Method is supported; use a user name and a password or a token"));
+            return CompletableFuture.failedFuture(new DeniedException(
+                    "authentication_method",
+                    ReasonCode.BAD_AUTHENTICATION_METHOD,
+                    "no Authentication Method is supported; use a user name and a password or a token"));
         }
         if (authenticator.isEmpty()) {
             return CompletableFuture.completedFuture(client);
@@ -120,23 +139,36 @@ public final class Connections {
         }
         ClientWill will = packet.will().map(sent -> readWill(client, sent)).orElse(null);
         ReportedLocation location = readLocation(client, packet);
-        String owner = security.owner(client.admission().flatMap(Admission::user)).orElse(null);
+        String owner =
+                security.owner(client.admission().flatMap(Admission::user)).orElse(null);
         var identity = new ClientConnection.Identity(owner, client.storedAdmission());
-        boolean wantsEventTimes = packet.properties().values(config.names().eventTime()).contains(EventTimeProperty.ALWAYS);
-        return new Connection(client, transport,
+        boolean wantsEventTimes =
+                packet.properties().values(config.names().eventTime()).contains(EventTimeProperty.ALWAYS);
+        return new Connection(
+                client,
+                transport,
                 new ClientConnection.Request(client.id(), packet.cleanStart(), packet.expirySeconds(), identity, will),
                 new Link.Options(packet.receiveMaximum(), packet.maxPacketBytes(), wantsEventTimes),
                 this::open,
                 (sessionPresent, received) -> accept(client, transport, location, sessionPresent, received),
-                sessions, refusals, loop, clock);
+                sessions,
+                refusals,
+                loop,
+                clock);
     }
 
     private void checkFieldEdge(Client client) {
         if (!client.acl().map(Acl::relays).orElse(true)) {
-            throw new DeniedException("field_edge", ReasonCode.NOT_AUTHORIZED, "not authorized to be a field edge: no role of the user has 'relays'");
+            throw new DeniedException(
+                    "field_edge",
+                    ReasonCode.NOT_AUTHORIZED,
+                    "not authorized to be a field edge: no role of the user has 'relays'");
         }
         if (fieldEdges.isEmpty()) {
-            throw new DeniedException("field_edge", ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "a field edge cannot be the uplink of another; link them by overlay.port");
+            throw new DeniedException(
+                    "field_edge",
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                    "a field edge cannot be the uplink of another; link them by overlay.port");
         }
     }
 
@@ -168,7 +200,8 @@ public final class Connections {
         }
         return sessions.belongsToAnother(connection.client().id(), user).thenApply(isOwned -> {
             if (isOwned) {
-                throw new DeniedException("takeover", ReasonCode.NOT_AUTHORIZED, "the client id belongs to another user");
+                throw new DeniedException(
+                        "takeover", ReasonCode.NOT_AUTHORIZED, "the client id belongs to another user");
             }
             return connection;
         });
@@ -189,7 +222,10 @@ public final class Connections {
     private void open(Connection connection) {
         String user = connection.client().chargedUser();
         if (!security.connections().tryAdd(user, 1)) {
-            connection.refuse("many_connections", ReasonCode.QUOTA_EXCEEDED, "the user has used up its share of mqtt.max-connections");
+            connection.refuse(
+                    "many_connections",
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the user has used up its share of mqtt.max-connections");
             return;
         }
         connection.onClose(() -> security.connections().add(user, -1));
@@ -198,16 +234,35 @@ public final class Connections {
     }
 
     /** Runs on the edge loop, when the client has its session. */
-    private void accept(Client client, Transport transport, @Nullable ReportedLocation reported, boolean sessionPresent, ReceivedPublishes received) {
+    private void accept(
+            Client client,
+            Transport transport,
+            @Nullable ReportedLocation reported,
+            boolean sessionPresent,
+            ReceivedPublishes received) {
         client.acl().ifPresent(acl -> named.admitted(client.id(), acl));
-        var location = new ConnectionLocation(client, reported, config.publish().locations().maxAge(), subscriptions, loop, clock);
+        var location = new ConnectionLocation(
+                client, reported, config.publish().locations().maxAge(), subscriptions, loop, clock);
         var geofences = new GeofenceQuota(openQuota(client), config.names());
-        PublishIntake publishes = new InboundPublishes(client, transport, reader, publishing, received, location, geofences, refusals);
+        PublishIntake publishes =
+                new InboundPublishes(client, transport, reader, publishing, received, location, geofences, refusals);
         if (client.isFieldEdge()) {
-            publishes = new UplinkIntake(client, transport, publishes, fieldEdges.orElseThrow(), publishing, security, geofences, refusals);
+            publishes = new UplinkIntake(
+                    client, transport, publishes, fieldEdges.orElseThrow(), publishing, security, geofences, refusals);
             transport.raisePacketLimit(UploadSummary.ENVELOPE_BYTES);
         }
-        transport.accept(sessionPresent, publishes, new InboundSubscriptions(client, transport, subscribeRules, parsers, openQuota(client), subscriptions, statuses, refusals));
+        transport.accept(
+                sessionPresent,
+                publishes,
+                new InboundSubscriptions(
+                        client,
+                        transport,
+                        subscribeRules,
+                        parsers,
+                        openQuota(client),
+                        subscriptions,
+                        statuses,
+                        refusals));
     }
 
     private CpuQuotas.Quota openQuota(Client client) {

@@ -28,7 +28,9 @@ final class GeofenceQuota {
     void parse(String geofence) throws RefusedException {
         quota.earn(NANOS_PER_GEOFENCE + NANOS_PER_CHARACTER * geofence.length());
         if (!quota.tryStart(0)) {
-            throw new RefusedException(Reason.TOO_COSTLY, property + ": the client's geofences take too long to read; send simpler ones, or fewer");
+            throw new RefusedException(
+                    Reason.TOO_COSTLY,
+                    property + ": the client's geofences take too long to read; send simpler ones, or fewer");
         }
         try {
             MessageFences.read(geofence);

@@ -29,7 +29,15 @@ final class InboundPublishes implements PublishIntake {
     private final Refusals refusals;
     private final Transport transport;
 
-    InboundPublishes(Client client, Transport transport, PublicationReader reader, Publishing publishing, ReceivedPublishes received, ConnectionLocation location, GeofenceQuota geofences, Refusals refusals) {
+    InboundPublishes(
+            Client client,
+            Transport transport,
+            PublicationReader reader,
+            Publishing publishing,
+            ReceivedPublishes received,
+            ConnectionLocation location,
+            GeofenceQuota geofences,
+            Refusals refusals) {
         this.client = client;
         this.transport = transport;
         this.reader = reader;
@@ -42,12 +50,15 @@ final class InboundPublishes implements PublishIntake {
 
     @Override
     public CompletableFuture<Void> received(int packetId, ApplicationMessage message) {
-        Optional<CompletableFuture<Void>> original = message.qos() == 2 ? received.duplicate(packetId) : Optional.empty();
+        Optional<CompletableFuture<Void>> original =
+                message.qos() == 2 ? received.duplicate(packetId) : Optional.empty();
         if (original.isPresent()) {
             return original.get();
         }
         try {
-            return message.topic().equals(ConnectionLocation.TOPIC) ? reportLocation(message) : publish(packetId, message);
+            return message.topic().equals(ConnectionLocation.TOPIC)
+                    ? reportLocation(message)
+                    : publish(packetId, message);
         } catch (RefusedException e) {
             return refuse(packetId, message.qos(), e);
         } catch (RuntimeException e) {
@@ -66,7 +77,8 @@ final class InboundPublishes implements PublishIntake {
         String key = authorized.key();
         Placement own = reader.placement(authorized);
         Location ofEntity = publishing.points().of(key);
-        Publication publication = reader.record(authorized, own.orAt(ofEntity == null ? location.current() : new ReportedLocation(ofEntity)));
+        Publication publication = reader.record(
+                authorized, own.orAt(ofEntity == null ? location.current() : new ReportedLocation(ofEntity)));
         publishing.checkRetained(client.chargedUser(), key, publication);
         if (own.location() == null || !authorized.isAboutPublisher()) {
             return write(packetId, key, publication);
@@ -107,7 +119,8 @@ final class InboundPublishes implements PublishIntake {
             transport.disconnect(refusal.reason().code(), refusal.getMessage());
         }
         CompletableFuture<Void> refused = CompletableFuture.failedFuture(refusal);
-        // A PUBREC with an error frees the packet id, which an earlier run of the edge may have stored. An MQTT 3 client
+        // A PUBREC with an error frees the packet id, which an earlier run of the edge may have stored. An MQTT 3
+        // client
         // gets no such PUBREC: it is either disconnected, or sends a PUBREL.
         return qos == 2 && !client.protocol().isMqtt3() ? released(packetId).thenCompose(done -> refused) : refused;
     }

@@ -45,7 +45,15 @@ final class InboundSubscriptions implements SubscribeIntake {
     private final StatusTopics statuses;
     private final Refusals refusals;
 
-    InboundSubscriptions(Client client, Transport transport, SubscribeRules rules, Executor parsers, CpuQuotas.Quota quota, SubscriptionService subscriptions, StatusTopics statuses, Refusals refusals) {
+    InboundSubscriptions(
+            Client client,
+            Transport transport,
+            SubscribeRules rules,
+            Executor parsers,
+            CpuQuotas.Quota quota,
+            SubscriptionService subscriptions,
+            StatusTopics statuses,
+            Refusals refusals) {
         this.client = client;
         this.transport = transport;
         this.rules = rules;
@@ -61,11 +69,12 @@ final class InboundSubscriptions implements SubscribeIntake {
         if (disconnectIfTooLarge(packet.topicFilters(), packet.properties())) {
             return;
         }
-        var unused = CompletableFuture.runAsync(() -> activate(packet, suback), parsers).exceptionally(failure -> {
-            LOG.error("Failed to process a SUBSCRIBE from client {}", client.id(), failure);
-            disconnect("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error");
-            return null;
-        });
+        var unused = CompletableFuture.runAsync(() -> activate(packet, suback), parsers)
+                .exceptionally(failure -> {
+                    LOG.error("Failed to process a SUBSCRIBE from client {}", client.id(), failure);
+                    disconnect("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error");
+                    return null;
+                });
     }
 
     private void activate(SubscribePacket packet, Consumer<SubscribePacket.Answer> suback) {
@@ -105,15 +114,22 @@ final class InboundSubscriptions implements SubscribeIntake {
                 .filter(constraint -> constraint.described().hasMembers())
                 .findFirst()
                 .flatMap(constraint -> statuses.of(client.id(), constraint.described())
-                        .map(status -> new Summary(status.getWarning(), constraint.neighborhood().hasMembers() ? Map.of(rules.names().entities(), String.valueOf(status.getEntityCount())) : Map.of())))
+                        .map(status -> new Summary(
+                                status.getWarning(),
+                                constraint.neighborhood().hasMembers()
+                                        ? Map.of(rules.names().entities(), String.valueOf(status.getEntityCount()))
+                                        : Map.of())))
                 .orElse(new Summary("", Map.of()));
     }
 
-    private static SubscribePacket.Answer answer(List<SubscribeRules.Decision> decisions, Iterator<Verdict> ofServed, Summary neighborhood) {
+    private static SubscribePacket.Answer answer(
+            List<SubscribeRules.Decision> decisions, Iterator<Verdict> ofServed, Summary neighborhood) {
         List<ReasonCode> codes = new ArrayList<>();
         Set<String> reasons = new LinkedHashSet<>();
         for (SubscribeRules.Decision decision : decisions) {
-            Verdict verdict = decision instanceof SubscribeRules.Refuse refuse ? new Verdict(refuse.code(), refuse.text()) : ofServed.next();
+            Verdict verdict = decision instanceof SubscribeRules.Refuse refuse
+                    ? new Verdict(refuse.code(), refuse.text())
+                    : ofServed.next();
             codes.add(verdict.code());
             reasons.add(verdict.reason());
         }
@@ -134,9 +150,13 @@ final class InboundSubscriptions implements SubscribeIntake {
             unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, List.of()), misspelled.get()));
             return;
         }
-        List<String> ids = Stream.of(names.neighborhoodId(), names.geofenceId()).flatMap(name -> packet.properties().values(name).stream()).toList();
-        var unused = subscriptions.unsubscribe(client.id(), client.connection(), filters, ids)
-                .thenAccept(removed -> unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, removed), "")));
+        List<String> ids = Stream.of(names.neighborhoodId(), names.geofenceId())
+                .flatMap(name -> packet.properties().values(name).stream())
+                .toList();
+        var unused = subscriptions
+                .unsubscribe(client.id(), client.connection(), filters, ids)
+                .thenAccept(
+                        removed -> unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, removed), "")));
     }
 
     /** A topic filter that is named twice is found once, as if there were two packets (MQTT 5.0 §3.10.4). */
@@ -153,12 +173,18 @@ final class InboundSubscriptions implements SubscribeIntake {
     private boolean disconnectIfTooLarge(List<String> filters, UserProperties properties) {
         long propertyCount = properties.all().size();
         long filterCharacters = filters.stream().mapToLong(String::length).sum();
-        long valueCharacters = properties.all().stream().mapToLong(each -> each.getValue().length()).sum();
+        long valueCharacters = properties.all().stream()
+                .mapToLong(each -> each.getValue().length())
+                .sum();
         boolean tooLarge = filters.size() > MAX_TOPIC_FILTERS
                 || filters.size() * propertyCount > MAX_PAIRS
                 || filterCharacters * propertyCount + valueCharacters * filters.size() > MAX_CHARACTERS_OF_PAIRS;
         if (tooLarge) {
-            disconnect("too_costly", ReasonCode.QUOTA_EXCEEDED, "a SUBSCRIBE or UNSUBSCRIBE may have " + MAX_TOPIC_FILTERS + " topic filters, and fewer with many or long user properties; send several packets");
+            disconnect(
+                    "too_costly",
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "a SUBSCRIBE or UNSUBSCRIBE may have " + MAX_TOPIC_FILTERS
+                            + " topic filters, and fewer with many or long user properties; send several packets");
         }
         return tooLarge;
     }

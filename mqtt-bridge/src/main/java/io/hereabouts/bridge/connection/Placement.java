@@ -52,8 +52,7 @@ record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable 
         OptionalLong time = text == null ? OptionalLong.empty() : Timestamps.parse(text);
         if (text != null && time.isEmpty()) {
             throw new RefusedException(
-                    Reason.EVENT_TIME,
-                    names.eventTime() + ": expected RFC 3339, such as 2024-03-01T12:00:00Z");
+                    Reason.EVENT_TIME, names.eventTime() + ": expected RFC 3339, such as 2024-03-01T12:00:00Z");
         }
         return time;
     }
@@ -88,10 +87,8 @@ record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable 
             return this;
         }
         if (ofClient == null && geofence != null && MessageFences.read(geofence) instanceof Geofence.Around) {
-            throw new RefusedException(
-                    Reason.GEOFENCE, "geofence: AROUND needs a location, and the client has none");
+            throw new RefusedException(Reason.GEOFENCE, "geofence: AROUND needs a location, and the client has none");
         }
         return ofClient == null ? this : new Placement(ofClient, false, geofence);
     }
-
 }

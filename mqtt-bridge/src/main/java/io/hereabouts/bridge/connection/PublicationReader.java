@@ -61,7 +61,13 @@ final class PublicationReader {
     private final Publishing publishing;
     private final Devices devices;
 
-    PublicationReader(EdgeConfig config, InstantSource clock, EdgeMetrics metrics, Security security, Publishing publishing, Devices devices) {
+    PublicationReader(
+            EdgeConfig config,
+            InstantSource clock,
+            EdgeMetrics metrics,
+            Security security,
+            Publishing publishing,
+            Devices devices) {
         this.edge = config.edge();
         this.names = config.names();
         this.reserved = names.reserved();
@@ -82,23 +88,36 @@ final class PublicationReader {
         PublishRule.Match rule = matchRule(client, message);
         List<String> sent = message.properties().values(names.entity());
         EntityId ofRule = rule == null || !sent.isEmpty() ? null : rule.entity(this::countMissing);
-        String key = publishing.rules().keyOf(client.id(), topic, ofRule == null ? sent : List.of(ofRule.value()), entity -> security.mayPublish(client.acl(), topic, entity));
+        String key = publishing
+                .rules()
+                .keyOf(
+                        client.id(),
+                        topic,
+                        ofRule == null ? sent : List.of(ofRule.value()),
+                        entity -> security.mayPublish(client.acl(), topic, entity));
         return new Authorized(client, message, key, rule);
     }
 
     /** A device rule parses the payload, so no rule applies to a topic name for which the client has no grant. */
     private PublishRule.@Nullable Match matchRule(Client client, ApplicationMessage message) {
         DevicesFile file = devices.current();
-        if (file.publish().isEmpty() || !client.acl().map(acl -> acl.hasPublishGrantOn(message.topic())).orElse(true)) {
+        if (file.publish().isEmpty()
+                || !client.acl()
+                        .map(acl -> acl.hasPublishGrantOn(message.topic()))
+                        .orElse(true)) {
             return null;
         }
-        return file.match(new DeviceMessage(message.topic(), message.payload().asReadOnlyBuffer(), client.id(), client.user()));
+        return file.match(
+                new DeviceMessage(message.topic(), message.payload().asReadOnlyBuffer(), client.id(), client.user()));
     }
 
     /** Parses the location and the geofence that the message has by its user properties or by its device rule. */
     Placement placement(Authorized authorized) throws RefusedException {
         PublishRule.Match rule = authorized.rule();
-        Placement placement = Placement.read(authorized.message().properties(), names, () -> rule == null ? null : rule.location(this::countMissing));
+        Placement placement = Placement.read(
+                authorized.message().properties(),
+                names,
+                () -> rule == null ? null : rule.location(this::countMissing));
         if (placement.location() != null) {
             authorized.client().checkMayReportLocation();
         }
@@ -113,7 +132,23 @@ final class PublicationReader {
     Publication record(Authorized authorized, Placement placement) {
         ApplicationMessage message = authorized.message();
         ReportedLocation location = placement.location();
-        return new Publication(message.topic(), location == null ? null : location.toRecord(placement.byRule()), placement.geofence(), Sha256.shortHex(ID_SECRET + LAST_ID.incrementAndGet()), authorized.client().id(), edge.value(), message.qos(), message.retain(), clock.millis(), message.expirySeconds(), message.payloadFormat(), message.contentType(), message.responseTopic(), message.correlationData(), forwardedProperties(message), message.payload());
+        return new Publication(
+                message.topic(),
+                location == null ? null : location.toRecord(placement.byRule()),
+                placement.geofence(),
+                Sha256.shortHex(ID_SECRET + LAST_ID.incrementAndGet()),
+                authorized.client().id(),
+                edge.value(),
+                message.qos(),
+                message.retain(),
+                clock.millis(),
+                message.expirySeconds(),
+                message.payloadFormat(),
+                message.contentType(),
+                message.responseTopic(),
+                message.correlationData(),
+                forwardedProperties(message),
+                message.payload());
     }
 
     /** Leaves out the entity, which becomes the key, and the user properties that only an edge may set. */
@@ -135,7 +170,8 @@ final class PublicationReader {
      * @return null for a will that is ignored. By default, OwnTracks sets a will on the topic of its location reports,
      *     and a Mosquitto bridge sets one below {@code $SYS}. Nothing is ever delivered on those topics.
      */
-    @Nullable ClientWill will(Client client, ConnectPacket.Will will) throws RefusedException {
+    @Nullable
+    ClientWill will(Client client, ConnectPacket.Will will) throws RefusedException {
         String topic = will.message().topic();
         if (topic.equals(ConnectionLocation.TOPIC) || topic.startsWith("$SYS/")) {
             return null;
@@ -144,6 +180,7 @@ final class PublicationReader {
         String key = authorized.key();
         Publication publication = publishing.points().locate(key, record(authorized, placement(authorized)));
         publishing.checkRetained(client.chargedUser(), key, publication);
-        return new ClientWill(key, publication, will.delaySeconds(), Framing.encode(publication).length, client.storedAdmission());
+        return new ClientWill(
+                key, publication, will.delaySeconds(), Framing.encode(publication).length, client.storedAdmission());
     }
 }

@@ -65,7 +65,9 @@ final class SubscribeRules {
         ConstraintParser.Result constraint = UserPropertySpelling.check(packet.properties(), names)
                 .<ConstraintParser.Result>map(text -> new ConstraintParser.Invalid("misspelled_property", text))
                 .orElseGet(() -> parse(client, packet, quota));
-        return packet.filters().stream().map(filter -> resolveName(client, filter, constraint)).toList();
+        return packet.filters().stream()
+                .map(filter -> resolveName(client, filter, constraint))
+                .toList();
     }
 
     /** Parses the user properties, but nothing costly unless the client has a grant for one of the topic filters. */
@@ -80,11 +82,17 @@ final class SubscribeRules {
         boolean hasGeofence = properties.first(names.geofence()).isPresent();
         List<String> filters = packet.topicFilters();
         if (filters.stream().noneMatch(filter -> hasGrantOn(client, filter, hasGeofence))) {
-            return new ConstraintParser.Invalid("not_authorized", ReasonCode.NOT_AUTHORIZED, "not authorized to subscribe to " + filters.get(0) + (hasGeofence ? " with a geofence" : ""));
+            return new ConstraintParser.Invalid(
+                    "not_authorized",
+                    ReasonCode.NOT_AUTHORIZED,
+                    "not authorized to subscribe to " + filters.get(0) + (hasGeofence ? " with a geofence" : ""));
         }
         quota.earn(NANOS_PER_SUBSCRIBE + NANOS_PER_CHARACTER * characters);
         if (!quota.tryStart(0)) {
-            return new ConstraintParser.Invalid("too_costly", ReasonCode.QUOTA_EXCEEDED, "the client's neighborhoods, geofences and content filters take too long to read; try again later");
+            return new ConstraintParser.Invalid(
+                    "too_costly",
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the client's neighborhoods, geofences and content filters take too long to read; try again later");
         }
         ConstraintParser.Result result = constraints.parse(properties::values);
         quota.stop();
@@ -92,44 +100,64 @@ final class SubscribeRules {
     }
 
     private static boolean hasGrantOn(Client client, String filter, boolean hasGeofence) {
-        return client.acl().map(acl -> acl.hasSubscribeGrantOn(SubscribedFilter.parse(filter).topicFilter(), hasGeofence)).orElse(true);
+        return client.acl()
+                .map(acl ->
+                        acl.hasSubscribeGrantOn(SubscribedFilter.parse(filter).topicFilter(), hasGeofence))
+                .orElse(true);
     }
 
     /** Replaces the prefix of a named subscription by the constraint from the devices file, and then decides. */
     private Decision resolveName(Client client, SubscribePacket.Filter filter, ConstraintParser.Result constraint) {
         SubscribedFilter subscribed = SubscribedFilter.parse(filter.text());
         Subscription.Options options = client.protocol().isBrokerBridge()
-                ? new Subscription.Options(filter.options().qos(), subscribed.share().isNone(), true, 0, null)
+                ? new Subscription.Options(
+                        filter.options().qos(), subscribed.share().isNone(), true, 0, null)
                 : filter.options();
-        if (!subscribed.topicFilter().value().startsWith(TopicName.NAMED) || !(constraint instanceof ConstraintParser.Valid sent)) {
+        if (!subscribed.topicFilter().value().startsWith(TopicName.NAMED)
+                || !(constraint instanceof ConstraintParser.Valid sent)) {
             return check(client, subscribed, options, constraint);
         }
         if (sent.constraint().id() != null) {
-            return invalid("named_subscription", filter.text() + ": has its properties from devices.file, expected none in the SUBSCRIBE");
+            return invalid(
+                    "named_subscription",
+                    filter.text() + ": has its properties from devices.file, expected none in the SUBSCRIBE");
         }
         NamedFilter parsed;
         try {
             parsed = named.parse(subscribed.topicFilter());
         } catch (IllegalArgumentException e) {
-            return new Refuse("named_subscription", ReasonCode.TOPIC_FILTER_INVALID, filter.text() + ": " + e.getMessage());
+            return new Refuse(
+                    "named_subscription", ReasonCode.TOPIC_FILTER_INVALID, filter.text() + ": " + e.getMessage());
         }
         return check(client, new SubscribedFilter(subscribed.share(), parsed.topicFilter()), options, parsed.named());
     }
 
-    private Decision check(Client client, SubscribedFilter subscribed, Subscription.Options options, ConstraintParser.Result constraint) {
+    private Decision check(
+            Client client,
+            SubscribedFilter subscribed,
+            Subscription.Options options,
+            ConstraintParser.Result constraint) {
         TopicFilter filter = subscribed.topicFilter();
         boolean shared = !subscribed.share().isNone();
         boolean status = SystemTopics.isStatus(filter.value()) && !shared;
         boolean membersOnly = client.isFieldEdge() && filter.equals(SystemTopics.ACCESS);
         if (filter.value().startsWith(SystemTopics.ROOT) && !status && !membersOnly) {
-            return new Refuse("reserved_topic", ReasonCode.TOPIC_FILTER_INVALID, subscribed.text() + ": topics below " + SystemTopics.ROOT + " are internal, except those below " + SystemTopics.STATUS + " without $share");
+            return new Refuse(
+                    "reserved_topic",
+                    ReasonCode.TOPIC_FILTER_INVALID,
+                    subscribed.text() + ": topics below " + SystemTopics.ROOT + " are internal, except those below "
+                            + SystemTopics.STATUS + " without $share");
         }
         // A subscription to status topics needs no grant.
-        if (constraint instanceof ConstraintParser.Invalid invalid && !(status && invalid.code() == ReasonCode.NOT_AUTHORIZED)) {
+        if (constraint instanceof ConstraintParser.Invalid invalid
+                && !(status && invalid.code() == ReasonCode.NOT_AUTHORIZED)) {
             return new Refuse(invalid.reason(), invalid.code(), invalid.text());
         }
         if (filter.levels() > TopicFilter.MAX_LEVELS) {
-            return new Refuse("deep_topic_filter", ReasonCode.TOPIC_FILTER_INVALID, "topic filter has " + filter.levels() + " levels, the limit is " + TopicFilter.MAX_LEVELS);
+            return new Refuse(
+                    "deep_topic_filter",
+                    ReasonCode.TOPIC_FILTER_INVALID,
+                    "topic filter has " + filter.levels() + " levels, the limit is " + TopicFilter.MAX_LEVELS);
         }
         if (status) {
             return new Serve(Subscription.plain(client.id(), subscribed, options));
@@ -141,7 +169,10 @@ final class SubscribeRules {
         if (shared && valid.constraint().detection() != null) {
             return invalid("detect", names.detect() + ": events follow one session, and cannot be shared");
         }
-        return authorize(client, new Subscription(client.id(), filter, subscribed.share(), valid.constraint(), options), valid.descriptor());
+        return authorize(
+                client,
+                new Subscription(client.id(), filter, subscribed.share(), valid.constraint(), options),
+                valid.descriptor());
     }
 
     private Decision authorize(Client client, Subscription wanted, Optional<NeighborhoodDescriptor> neighborhood) {
@@ -156,7 +187,9 @@ final class SubscribeRules {
         if (!access.mayJoinGroup(admission, wanted)) {
             return notAuthorized(wanted, ": the share name is reserved");
         }
-        if (client.isFieldEdge() && wanted.neighborhood().hasMembers() && !access.mayInspect(admission, wanted.neighborhood())) {
+        if (client.isFieldEdge()
+                && wanted.neighborhood().hasMembers()
+                && !access.mayInspect(admission, wanted.neighborhood())) {
             return notAuthorized(wanted, ": a field edge needs read-world, or a grant that names the neighborhood");
         }
         return new Serve(wanted);
@@ -167,7 +200,9 @@ final class SubscribeRules {
                 + (hasNeighborhood || constraint.geofence() != null ? "" : " without a neighborhood")
                 + (constraint.moving() == null ? "" : " with a moving stage")
                 + (constraint.geofence() == null ? "" : " with a geofence")
-                + (constraint.testsFixesOutside() ? " with events that have a content filter or a wide hysteresis" : "");
+                + (constraint.testsFixesOutside()
+                        ? " with events that have a content filter or a wide hysteresis"
+                        : "");
     }
 
     private static Refuse invalid(String tag, String text) {
@@ -175,6 +210,9 @@ final class SubscribeRules {
     }
 
     private static Refuse notAuthorized(Subscription wanted, String details) {
-        return new Refuse("not_authorized", ReasonCode.NOT_AUTHORIZED, "not authorized to subscribe to " + wanted.filter().text() + details);
+        return new Refuse(
+                "not_authorized",
+                ReasonCode.NOT_AUTHORIZED,
+                "not authorized to subscribe to " + wanted.filter().text() + details);
     }
 }

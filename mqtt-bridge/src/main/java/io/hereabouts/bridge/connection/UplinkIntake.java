@@ -55,7 +55,15 @@ final class UplinkIntake implements PublishIntake {
     private final AtomicLong unwrittenBytes = new AtomicLong();
 
     /** @param others processes the PUBLISH packets on all other topic names */
-    UplinkIntake(Client client, Transport transport, PublishIntake others, FieldEdges fieldEdges, Publishing publishing, Security security, GeofenceQuota geofences, Refusals refusals) {
+    UplinkIntake(
+            Client client,
+            Transport transport,
+            PublishIntake others,
+            FieldEdges fieldEdges,
+            Publishing publishing,
+            Security security,
+            GeofenceQuota geofences,
+            Refusals refusals) {
         this.client = client;
         this.transport = transport;
         this.others = others;
@@ -142,15 +150,16 @@ final class UplinkIntake implements PublishIntake {
                 + (members.getIds() == null ? 0 : members.getIds().remaining());
         if (unwrittenBytes.get() < MAX_UNWRITTEN_BYTES) {
             unwrittenBytes.addAndGet(bytes);
-            transport.send(
-                    List.of(packet(members, client.id(), 0, 0, false)), () -> unwrittenBytes.addAndGet(-bytes));
+            transport.send(List.of(packet(members, client.id(), 0, 0, false)), () -> unwrittenBytes.addAndGet(-bytes));
         }
     }
 
     private CompletableFuture<Void> upload(RelayedPublication relayed) throws UndecodableException, RefusedException {
         UploadSummary summary = UploadSummary.of(relayed);
         String topic = summary.topic();
-        String key = publishing.rules().keyOf(summary.publisher(), topic, summary.entities(), entity -> mayRelay(topic, entity));
+        String key = publishing
+                .rules()
+                .keyOf(summary.publisher(), topic, summary.entities(), entity -> mayRelay(topic, entity));
         if (summary.hasLocation()) {
             client.checkMayReportLocation();
         }
@@ -159,18 +168,22 @@ final class UplinkIntake implements PublishIntake {
         }
         Publication publication = publishing.points().locate(key, fieldEdges.unwrap(relayed));
         String user = client.chargedUser();
-        return upload.write(relayed, () -> publishing.write(user, 1, key, publishing.retainedIfItFits(user, key, publication))
+        return upload.write(relayed, () -> publishing
+                .write(user, 1, key, publishing.retainedIfItFits(user, key, publication))
                 .thenRun(() -> publishing.count(publication.getQos(), true)));
     }
 
     private boolean mayRelay(String topic, Optional<EntityId> entity) {
-        return !topic.startsWith("$") && !topic.equals(ConnectionLocation.TOPIC) && security.mayPublish(client.acl(), topic, entity);
+        return !topic.startsWith("$")
+                && !topic.equals(ConnectionLocation.TOPIC)
+                && security.mayPublish(client.acl(), topic, entity);
     }
 
     private CompletableFuture<Void> refuse(ApplicationMessage message, RefusedException refusal) {
         refusals.countPublish(client, message.qos(), refusal);
         // A field edge takes an error in the PUBACK as final. After a disconnect, it sends the publication again.
-        return CompletableFuture.failedFuture(refusal.reason().isRetriable() ? new TimeoutException(refusal.getMessage()) : refusal);
+        return CompletableFuture.failedFuture(
+                refusal.reason().isRetriable() ? new TimeoutException(refusal.getMessage()) : refusal);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.ops.DaemonThreads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.kafka.Generations;
-import io.hereabouts.schemas.kafka.TopicFollower;
-import io.hereabouts.schemas.kafka.TopicReader;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

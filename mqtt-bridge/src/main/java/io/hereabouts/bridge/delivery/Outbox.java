@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Outbox {
 
-
     /** Stores the session. */
     public interface Storage {
         /**
@@ -353,7 +352,8 @@ public final class Outbox {
                 duplicate,
                 copy.ref.expiresAt(),
                 all.names);
-        if (to.link.options().maxPacketBytes() < PacketSize.MAX && PacketSize.of(packet) > to.link.options().maxPacketBytes()) {
+        if (to.link.options().maxPacketBytes() < PacketSize.MAX
+                && PacketSize.of(packet) > to.link.options().maxPacketBytes()) {
             return DropReason.PACKET_TOO_LARGE;
         }
         write(to, packet);

@@ -134,7 +134,10 @@ public final class Outboxes {
         if (!fanOut.sessions.isConnected(client)) {
             return;
         }
-        List<Integer> identifiers = matching.stream().flatMap(each -> Stream.ofNullable(each.options().identifier())).distinct().toList();
+        List<Integer> identifiers = matching.stream()
+                .flatMap(each -> Stream.ofNullable(each.options().identifier()))
+                .distinct()
+                .toList();
         var recipient = new Recipient(client, 0, List.of(), identifiers, RetainFlag.CLEARED, null);
         var message = new Message(Keys.ofPublisher(""), publication, 0, null, null);
         offer(recipient, RecordRef.unstored(publication), message, clock.millis());

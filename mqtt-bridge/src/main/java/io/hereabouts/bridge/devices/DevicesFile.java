@@ -80,5 +80,4 @@ public record DevicesFile(List<PublishRule> publish, Map<String, ConstraintParse
         }
         return null;
     }
-
 }

@@ -110,7 +110,6 @@ public final class PublishRule {
         return index < 0 || levels.get(index).equals(value);
     }
 
-
     /** The rule with a message that it matches. Not thread-safe. */
     public final class Match {
         private final DeviceMessage message;

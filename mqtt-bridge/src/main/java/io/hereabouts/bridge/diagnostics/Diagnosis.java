@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.diagnostics;
 
 import io.hereabouts.bridge.devices.RuleReport;
-import io.hereabouts.schemas.ops.ClientInfo;
+import io.hereabouts.runtime.ops.ClientInfo;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.diagnostics;
 
-import io.hereabouts.schemas.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.HttpStatusException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

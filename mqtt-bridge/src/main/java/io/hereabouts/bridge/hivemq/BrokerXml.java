@@ -2,7 +2,7 @@ package io.hereabouts.bridge.hivemq;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -42,9 +42,7 @@ final class BrokerXml {
                                 listeners(),
                                 maxPacket,
                                 EdgeConfig.RECEIVE_MAXIMUM,
-                                listeners.maxConnections() == 0
-                                        ? UNLIMITED
-                                        : listeners.maxConnections());
+                                listeners.maxConnections() == 0 ? UNLIMITED : listeners.maxConnections());
     }
 
     String text() {

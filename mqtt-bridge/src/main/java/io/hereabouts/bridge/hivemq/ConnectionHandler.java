@@ -59,7 +59,8 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
     private @Nullable DISCONNECT disconnect;
     private long expirySeconds;
 
-    private ConnectionHandler(Channel channel, BiConsumer<ConnectPacket, Transport> edge, Duration publishTimeout, InstantSource clock) {
+    private ConnectionHandler(
+            Channel channel, BiConsumer<ConnectPacket, Transport> edge, Duration publishTimeout, InstantSource clock) {
         this.channel = channel;
         this.decoder = channel.pipeline().get(MQTTMessageDecoder.class);
         this.edge = edge;
@@ -68,10 +69,12 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
     }
 
     /** Adds the handler to a channel from which nothing has been read yet. */
-    static void install(Channel channel, BiConsumer<ConnectPacket, Transport> edge, Duration publishTimeout, InstantSource clock) {
+    static void install(
+            Channel channel, BiConsumer<ConnectPacket, Transport> edge, Duration publishTimeout, InstantSource clock) {
         var handler = new ConnectionHandler(channel, edge, publishTimeout, clock);
         LineBreakDecoder.install(handler.decoder);
-        channel.pipeline().addBefore(ChannelHandlerNames.MQTT_MESSAGE_DECODER, null, new BridgeBitDecoder())
+        channel.pipeline()
+                .addBefore(ChannelHandlerNames.MQTT_MESSAGE_DECODER, null, new BridgeBitDecoder())
                 .addBefore(ChannelHandlerNames.MQTT_CONNECT_HANDLER, null, handler);
     }
 
@@ -87,7 +90,8 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
             expirySeconds = received.getSessionExpiryInterval();
             // HiveMQ's codec needs these values for a DISCONNECT that follows at once, and for a refusal.
             hivemq().setClientSessionExpiryInterval(expirySeconds);
-            hivemq().setMaxPacketSizeSend(Math.min(received.getMaximumPacketSize(), CONNECT.DEFAULT_MAXIMUM_PACKET_SIZE_NO_LIMIT));
+            hivemq().setMaxPacketSizeSend(
+                            Math.min(received.getMaximumPacketSize(), CONNECT.DEFAULT_MAXIMUM_PACKET_SIZE_NO_LIMIT));
             edge.accept(Packets.decode(received, channel.hasAttr(BridgeBitDecoder.IS_BRIDGE)), this);
             return;
         }
@@ -104,7 +108,8 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
 
     @Override
     public Optional<X509Certificate> certificate() {
-        return Optional.ofNullable(hivemq().getAuthCertificate()).map(verified -> (X509Certificate) verified.certificate());
+        return Optional.ofNullable(hivemq().getAuthCertificate())
+                .map(verified -> (X509Certificate) verified.certificate());
     }
 
     @Override
@@ -154,9 +159,14 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
     public void accept(boolean sessionPresent, PublishIntake publishes, SubscribeIntake subscriptions) {
         execute(() -> {
             boolean isMqtt3 = hivemq().getProtocolVersion() != ProtocolVersion.MQTTv5;
-            accepted = new Accepted(new PublishHandler(publishes, isMqtt3, publishTimeout, this::disconnect),
-                    new DeliveryHandler(Objects.requireNonNull(listener)::acknowledged, Objects.requireNonNull(hivemq().getClientReceiveMaximum()), clock));
-            for (ChannelHandler handler : List.of(new SubscribeHandler(subscriptions), accepted.publishes(), accepted.deliveries())) {
+            accepted = new Accepted(
+                    new PublishHandler(publishes, isMqtt3, publishTimeout, this::disconnect),
+                    new DeliveryHandler(
+                            Objects.requireNonNull(listener)::acknowledged,
+                            Objects.requireNonNull(hivemq().getClientReceiveMaximum()),
+                            clock));
+            for (ChannelHandler handler :
+                    List.of(new SubscribeHandler(subscriptions), accepted.publishes(), accepted.deliveries())) {
                 channel.pipeline().addBefore(ChannelHandlerNames.PLUGIN_INITIALIZER_HANDLER, null, handler);
             }
             HeldConnack held = Objects.requireNonNull(connack);
@@ -172,7 +182,15 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
     }
 
     private void sendRefusal(ReasonCode code, String reason) {
-        ((MqttConnacker) Fields.get(decoder, "mqttConnacker")).connackError(channel, null, reason, Objects.requireNonNullElse(Mqtt5ConnAckReasonCode.fromCode(code.code()), Mqtt5ConnAckReasonCode.SERVER_UNAVAILABLE), Packets.reasonString(reason));
+        ((MqttConnacker) Fields.get(decoder, "mqttConnacker"))
+                .connackError(
+                        channel,
+                        null,
+                        reason,
+                        Objects.requireNonNullElse(
+                                Mqtt5ConnAckReasonCode.fromCode(code.code()),
+                                Mqtt5ConnAckReasonCode.SERVER_UNAVAILABLE),
+                        Packets.reasonString(reason));
     }
 
     @Override
@@ -186,14 +204,24 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
             if (accepted == null) {
                 sendRefusal(code, reason);
             } else {
-                ((MqttServerDisconnector) Fields.get(decoder, "mqttServerDisconnector")).disconnect(channel, null, reason, Objects.requireNonNullElse(Mqtt5DisconnectReasonCode.fromCode(code.code()), Mqtt5DisconnectReasonCode.UNSPECIFIED_ERROR), Packets.reasonString(reason));
+                ((MqttServerDisconnector) Fields.get(decoder, "mqttServerDisconnector"))
+                        .disconnect(
+                                channel,
+                                null,
+                                reason,
+                                Objects.requireNonNullElse(
+                                        Mqtt5DisconnectReasonCode.fromCode(code.code()),
+                                        Mqtt5DisconnectReasonCode.UNSPECIFIED_ERROR),
+                                Packets.reasonString(reason));
             }
         });
     }
 
     @Override
     public void drain() {
-        execute(() -> Objects.requireNonNull(accepted).publishes().drain(() -> disconnect(ReasonCode.SERVER_SHUTTING_DOWN, "the edge is stopping, connect again")));
+        execute(() -> Objects.requireNonNull(accepted)
+                .publishes()
+                .drain(() -> disconnect(ReasonCode.SERVER_SHUTTING_DOWN, "the edge is stopping, connect again")));
     }
 
     @Override
@@ -203,7 +231,9 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
             expirySeconds = disconnect.getSessionExpiryInterval();
         }
         if (listener != null && (connack != null || accepted != null)) {
-            listener.closed(disconnect != null && disconnect.getReasonCode() == Mqtt5DisconnectReasonCode.NORMAL_DISCONNECTION, expirySeconds);
+            listener.closed(
+                    disconnect != null && disconnect.getReasonCode() == Mqtt5DisconnectReasonCode.NORMAL_DISCONNECTION,
+                    expirySeconds);
         }
         ctx.fireChannelInactive();
     }

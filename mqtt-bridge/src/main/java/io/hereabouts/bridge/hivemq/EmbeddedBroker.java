@@ -8,7 +8,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,7 +55,8 @@ public final class EmbeddedBroker implements AutoCloseable {
         Listeners listeners = config.mqtt().listeners();
         Set<Executor> eventLoops = ConcurrentHashMap.newKeySet();
         EmbeddedBroker broker = runtime.own(start(listeners, config.mqtt().maxPacket(), channel -> {
-            ConnectionHandler.install(channel, connections::connect, config.timing().publishTimeout(), runtime.clock());
+            ConnectionHandler.install(
+                    channel, connections::connect, config.timing().publishTimeout(), runtime.clock());
             if (listeners.proxyProtocol()) {
                 ProxyHeaderHandler.install(channel, () -> runtime.metrics().refused("connection", "no_proxy_header"));
             }
@@ -76,7 +77,8 @@ public final class EmbeddedBroker implements AutoCloseable {
         return start(Listeners.tcp(host, port), EdgeConfig.MAX_PACKET, channel -> {});
     }
 
-    private static EmbeddedBroker start(Listeners listeners, int maxPacket, Consumer<Channel> initializer) throws InterruptedException {
+    private static EmbeddedBroker start(Listeners listeners, int maxPacket, Consumer<Channel> initializer)
+            throws InterruptedException {
         HiveMqInternals.requireSupportedVersion();
         InternalConfigurations.PERSISTENCE_SHUTDOWN_GRACE_PERIOD_MSEC.set(GRACE_MILLIS);
         BrokerXml config = new BrokerXml(listeners, maxPacket);
@@ -96,7 +98,8 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
     }
 
-    private static EmbeddedBroker startIn(Path directory, Listeners listeners, Consumer<Channel> initializer) throws InterruptedException {
+    private static EmbeddedBroker startIn(Path directory, Listeners listeners, Consumer<Channel> initializer)
+            throws InterruptedException {
         EmbeddedHiveMQ hivemq = EmbeddedHiveMQ.builder()
                 .withConfigurationFolder(directory)
                 .withDataFolder(directory)
@@ -110,7 +113,8 @@ public final class EmbeddedBroker implements AutoCloseable {
             return broker;
         } catch (ExecutionException e) {
             broker.close();
-            throw new IllegalStateException("HiveMQ did not start on " + listeners.addresses() + ": " + e.getCause(), e);
+            throw new IllegalStateException(
+                    "HiveMQ did not start on " + listeners.addresses() + ": " + e.getCause(), e);
         } catch (InterruptedException e) {
             broker.close();
             throw e;
@@ -120,7 +124,9 @@ public final class EmbeddedBroker implements AutoCloseable {
     /** The port that each listener is bound to, in the order of {@link MqttListener}. */
     public Map<MqttListener, Integer> ports() {
         Map<MqttListener, Integer> ports = new EnumMap<>(MqttListener.class);
-        ((FullConfigurationService) Fields.get(hivemq, "configurationService")).listenerConfiguration().getListeners()
+        ((FullConfigurationService) Fields.get(hivemq, "configurationService"))
+                .listenerConfiguration()
+                .getListeners()
                 .forEach(listener -> ports.put(MqttListener.valueOf(listener.getName()), listener.getPort()));
         return ports;
     }

@@ -31,9 +31,6 @@ final class HiveMqInternals {
         }
     }
 
-
-
-
     /** Whether either side has begun to disconnect. HiveMQ goes on reading packets after that, even after the close. */
     static boolean isDisconnecting(Channel channel) {
         return ClientConnectionContext.of(channel).getClientState().disconnectingOrDisconnected();

@@ -52,28 +52,65 @@ final class Packets {
     private Packets() {}
 
     static ConnectPacket decode(CONNECT connect, boolean isBrokerBridge) {
-        String version = switch (connect.getProtocolVersion()) {
-            case MQTTv3_1 -> "3.1";
-            case MQTTv3_1_1 -> "3.1.1";
-            case MQTTv5 -> "5.0";
-        };
-        return new ConnectPacket(connect.getClientIdentifier(), new MqttProtocol(version, isBrokerBridge), connect.isCleanStart(), connect.getSessionExpiryInterval(), connect.getReceiveMaximum(), connect.getMaximumPacketSize(), Optional.ofNullable(connect.getUsername()), Optional.ofNullable(connect.getPassword()), Optional.ofNullable(connect.getAuthMethod()), Optional.ofNullable(connect.getWillPublish()).map(Packets::decode), decode(connect.getUserProperties()));
+        String version =
+                switch (connect.getProtocolVersion()) {
+                    case MQTTv3_1 -> "3.1";
+                    case MQTTv3_1_1 -> "3.1.1";
+                    case MQTTv5 -> "5.0";
+                };
+        return new ConnectPacket(
+                connect.getClientIdentifier(),
+                new MqttProtocol(version, isBrokerBridge),
+                connect.isCleanStart(),
+                connect.getSessionExpiryInterval(),
+                connect.getReceiveMaximum(),
+                connect.getMaximumPacketSize(),
+                Optional.ofNullable(connect.getUsername()),
+                Optional.ofNullable(connect.getPassword()),
+                Optional.ofNullable(connect.getAuthMethod()),
+                Optional.ofNullable(connect.getWillPublish()).map(Packets::decode),
+                decode(connect.getUserProperties()));
     }
 
     private static ConnectPacket.Will decode(MqttWillPublish will) {
-        var message = new ApplicationMessage(will.getTopic(), will.getQos().getQosNumber(), will.isRetain(), payload(will.getPayload()), expiry(will.getMessageExpiryInterval()), format(will.getPayloadFormatIndicator()), will.getContentType(), will.getResponseTopic(), wrap(will.getCorrelationData()), decode(will.getUserProperties()));
+        var message = new ApplicationMessage(
+                will.getTopic(),
+                will.getQos().getQosNumber(),
+                will.isRetain(),
+                payload(will.getPayload()),
+                expiry(will.getMessageExpiryInterval()),
+                format(will.getPayloadFormatIndicator()),
+                will.getContentType(),
+                will.getResponseTopic(),
+                wrap(will.getCorrelationData()),
+                decode(will.getUserProperties()));
         return new ConnectPacket.Will(message, will.getDelayInterval());
     }
 
     static ApplicationMessage decode(PUBLISH publish) {
-        return new ApplicationMessage(publish.getTopic(), publish.getQoS().getQosNumber(), publish.isRetain(), payload(publish.getPayload()), expiry(publish.getMessageExpiryInterval()), format(publish.getPayloadFormatIndicator()), publish.getContentType(), publish.getResponseTopic(), wrap(publish.getCorrelationData()), decode(publish.getUserProperties()));
+        return new ApplicationMessage(
+                publish.getTopic(),
+                publish.getQoS().getQosNumber(),
+                publish.isRetain(),
+                payload(publish.getPayload()),
+                expiry(publish.getMessageExpiryInterval()),
+                format(publish.getPayloadFormatIndicator()),
+                publish.getContentType(),
+                publish.getResponseTopic(),
+                wrap(publish.getCorrelationData()),
+                decode(publish.getUserProperties()));
     }
 
     static SubscribePacket decode(SUBSCRIBE subscribe) {
         Integer identifier = subscribe.getSubscriptionIdentifier() > 0 ? subscribe.getSubscriptionIdentifier() : null;
         List<SubscribePacket.Filter> filters = new ArrayList<>();
         for (Topic topic : subscribe.getTopics()) {
-            var options = new Subscription.Options(topic.getQoS().getQosNumber(), topic.isNoLocal(), topic.isRetainAsPublished(), topic.getRetainHandling().getCode(), identifier);
+            var options = new Subscription.Options(
+                    topic.getQoS().getQosNumber(),
+                    topic.isNoLocal(),
+                    topic.isRetainAsPublished(),
+                    topic.getRetainHandling().getCode(),
+                    identifier);
             filters.add(new SubscribePacket.Filter(topic.getTopic(), options));
         }
         return new SubscribePacket(filters, decode(subscribe.getUserProperties()));
@@ -122,15 +159,23 @@ final class Packets {
         for (int i = 0; i < answer.codes().size(); i++) {
             ReasonCode code = answer.codes().get(i);
             int qos = subscribe.getTopics().get(i).getQoS().getQosNumber();
-            codes.add(Objects.requireNonNullElse(Mqtt5SubAckReasonCode.fromCode(code == ReasonCode.SUCCESS ? qos : code.code()), Mqtt5SubAckReasonCode.UNSPECIFIED_ERROR));
+            codes.add(Objects.requireNonNullElse(
+                    Mqtt5SubAckReasonCode.fromCode(code == ReasonCode.SUCCESS ? qos : code.code()),
+                    Mqtt5SubAckReasonCode.UNSPECIFIED_ERROR));
         }
         ImmutableList.Builder<MqttUserProperty> properties = ImmutableList.builder();
         answer.properties().forEach((name, value) -> properties.add(new MqttUserProperty(name, value)));
-        return new SUBACK(subscribe.getPacketIdentifier(), codes, reasonString(answer.reason()), Mqtt5UserProperties.of(properties.build()));
+        return new SUBACK(
+                subscribe.getPacketIdentifier(),
+                codes,
+                reasonString(answer.reason()),
+                Mqtt5UserProperties.of(properties.build()));
     }
 
     static UNSUBACK unsuback(int packetId, UnsubscribePacket.Answer answer) {
-        List<Mqtt5UnsubAckReasonCode> codes = answer.codes().stream().map(code -> Mqtt5UnsubAckReasonCode.fromCode(code.code())).toList();
+        List<Mqtt5UnsubAckReasonCode> codes = answer.codes().stream()
+                .map(code -> Mqtt5UnsubAckReasonCode.fromCode(code.code()))
+                .toList();
         return new UNSUBACK(packetId, codes, reasonString(answer.reason()));
     }
 

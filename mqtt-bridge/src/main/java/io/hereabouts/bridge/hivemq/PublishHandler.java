@@ -62,7 +62,8 @@ final class PublishHandler extends ChannelInboundHandlerAdapter {
             }
         } else if (message instanceof PUBREL pubrel) {
             int packetId = pubrel.getPacketIdentifier();
-            var unused = intake.released(packetId).thenRunAsync(() -> HiveMqInternals.sendIfOpen(ctx, new PUBCOMP(packetId)), ctx.executor());
+            var unused = intake.released(packetId)
+                    .thenRunAsync(() -> HiveMqInternals.sendIfOpen(ctx, new PUBCOMP(packetId)), ctx.executor());
         } else {
             ctx.fireChannelRead(message);
         }
@@ -87,7 +88,8 @@ final class PublishHandler extends ChannelInboundHandlerAdapter {
      * because the client would otherwise send it for ever.
      */
     private boolean isAnswerable(Throwable failure) {
-        return failure instanceof RefusedException refused && !(isMqtt3 && refused.reason().isRetriable());
+        return failure instanceof RefusedException refused
+                && !(isMqtt3 && refused.reason().isRetriable());
     }
 
     /** Writes the acknowledgements that are ready, and waits for the first one that is not. */
@@ -100,7 +102,8 @@ final class PublishHandler extends ChannelInboundHandlerAdapter {
         }
         ctx.flush();
         if (!unanswered.isEmpty()) {
-            var unused = unanswered.element().stored().whenCompleteAsync((done, failure) -> answer(ctx), ctx.executor());
+            var unused =
+                    unanswered.element().stored().whenCompleteAsync((done, failure) -> answer(ctx), ctx.executor());
             if (!isTimerScheduled) {
                 checkTimeout(ctx);
             }
@@ -114,7 +117,8 @@ final class PublishHandler extends ChannelInboundHandlerAdapter {
         String reason = "";
         if (publish.stored().isCompletedExceptionally()) {
             Throwable failure = failureOf(publish.stored());
-            reason = Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getSimpleName());
+            reason = Objects.requireNonNullElse(
+                    failure.getMessage(), failure.getClass().getSimpleName());
             if (!isAnswerable(failure)) {
                 fail(reason);
                 return;
@@ -126,7 +130,8 @@ final class PublishHandler extends ChannelInboundHandlerAdapter {
 
     private void checkTimeout(ChannelHandlerContext ctx) {
         Unanswered oldest = unanswered.peek();
-        isTimerScheduled = oldest != null && !oldest.stored().isDone() && ctx.channel().isActive();
+        isTimerScheduled =
+                oldest != null && !oldest.stored().isDone() && ctx.channel().isActive();
         if (oldest != null && isTimerScheduled) {
             long left = oldest.receivedAtNanos() + timeout.toNanos() - System.nanoTime();
             if (left > 0) {

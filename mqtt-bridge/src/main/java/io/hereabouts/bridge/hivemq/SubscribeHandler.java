@@ -40,7 +40,10 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object packet) {
-        boolean keepsOrder = packet instanceof PUBLISH || packet instanceof SUBSCRIBE || packet instanceof UNSUBSCRIBE || packet instanceof DISCONNECT;
+        boolean keepsOrder = packet instanceof PUBLISH
+                || packet instanceof SUBSCRIBE
+                || packet instanceof UNSUBSCRIBE
+                || packet instanceof DISCONNECT;
         if (awaitsAnswer && keepsOrder) {
             held.add(new Held(packet, weigh(packet)));
             heldBytes += held.getLast().bytes();
@@ -56,9 +59,12 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
         } else if (HiveMqInternals.isOpen(ctx.channel())) {
             awaitsAnswer = true;
             if (packet instanceof SUBSCRIBE subscribe) {
-                intake.subscribe(Packets.decode(subscribe), answer -> answer(ctx, () -> Packets.suback(subscribe, answer)));
+                intake.subscribe(
+                        Packets.decode(subscribe), answer -> answer(ctx, () -> Packets.suback(subscribe, answer)));
             } else if (packet instanceof UNSUBSCRIBE unsubscribe) {
-                intake.unsubscribe(Packets.decode(unsubscribe), answer -> answer(ctx, () -> Packets.unsuback(unsubscribe.getPacketIdentifier(), answer)));
+                intake.unsubscribe(
+                        Packets.decode(unsubscribe),
+                        answer -> answer(ctx, () -> Packets.unsuback(unsubscribe.getPacketIdentifier(), answer)));
             }
         }
     }
@@ -104,6 +110,8 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private static long weigh(Stream<String> filters, Mqtt5UserProperties properties) {
-        return OBJECT_BYTES * (1 + properties.asList().size()) + properties.encodedLength() + filters.mapToLong(filter -> OBJECT_BYTES + filter.length()).sum();
+        return OBJECT_BYTES * (1 + properties.asList().size())
+                + properties.encodedLength()
+                + filters.mapToLong(filter -> OBJECT_BYTES + filter.length()).sum();
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.neighborhood;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.kafka.EpochVersionHeaders;
 import io.hereabouts.schemas.kafka.Generation;
@@ -9,7 +10,6 @@ import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.SliceIds;
 import io.hereabouts.schemas.record.UndecodableException;

@@ -22,7 +22,6 @@ import java.util.stream.Stream;
  */
 final class StatusBoard {
 
-
     /** Sends statuses to clients. */
     public interface Output {
         /** @param neighborhoodId as the client named it */
@@ -84,7 +83,6 @@ final class StatusBoard {
             }
         }
     }
-
 
     /** Sends the client the status of each of its neighborhoods whose status topic is chosen. */
     public void sendAll(String client, Predicate<String> chosen) {

@@ -40,16 +40,34 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         this.runtime = runtime;
         this.subscriptions = subscriptions;
         this.board = new StatusBoard(subscriptions.table(), subscriptions::mayInspect, this::send);
-this.sender = sender;
+        this.sender = sender;
         runtime.every(EdgeRuntime.SWEEP, () -> board.retain(subscriptions.neighborhoods()));
     }
 
-
-
     private void send(String client, String topic, String neighborhoodId, byte[] json) {
-        List<Subscription> matching = subscriptions.table().unroutedOf(client).stream().filter(each -> each.topicFilter().matches(topic)).toList();
+        List<Subscription> matching = subscriptions.table().unroutedOf(client).stream()
+                .filter(each -> each.topicFilter().matches(topic))
+                .toList();
         var id = new UserProperty(runtime.config().names().neighborhoodId(), neighborhoodId);
-        sender.send(matching, new Publication(topic, null, null, "", "", runtime.config().edge().value(), 0, false, runtime.now(), null, 1, "application/json", null, null, List.of(id), ByteBuffer.wrap(json)));
+        sender.send(
+                matching,
+                new Publication(
+                        topic,
+                        null,
+                        null,
+                        "",
+                        "",
+                        runtime.config().edge().value(),
+                        0,
+                        false,
+                        runtime.now(),
+                        null,
+                        1,
+                        "application/json",
+                        null,
+                        null,
+                        List.of(id),
+                        ByteBuffer.wrap(json)));
     }
 
     /** The status of a neighborhood, if this edge holds the neighborhood and the client may inspect it. */

@@ -12,4 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param expirySeconds the Message Expiry Interval
  * @param payloadFormat 0 for unspecified bytes, 1 for UTF-8
  */
-public record ApplicationMessage(String topic, int qos, boolean retain, ByteBuffer payload, @Nullable Long expirySeconds, @Nullable Integer payloadFormat, @Nullable String contentType, @Nullable String responseTopic, @Nullable ByteBuffer correlationData, UserProperties properties) {}
+public record ApplicationMessage(
+        String topic,
+        int qos,
+        boolean retain,
+        ByteBuffer payload,
+        @Nullable Long expirySeconds,
+        @Nullable Integer payloadFormat,
+        @Nullable String contentType,
+        @Nullable String responseTopic,
+        @Nullable ByteBuffer correlationData,
+        UserProperties properties) {}

@@ -10,7 +10,18 @@ import java.util.Optional;
  * @param receiveMaximum 1 to 65,535
  * @param maxPacketBytes the largest packet that the client accepts
  */
-public record ConnectPacket(String client, MqttProtocol protocol, boolean cleanStart, long expirySeconds, int receiveMaximum, long maxPacketBytes, Optional<String> userName, Optional<byte[]> password, Optional<String> authenticationMethod, Optional<Will> will, UserProperties properties) {
+public record ConnectPacket(
+        String client,
+        MqttProtocol protocol,
+        boolean cleanStart,
+        long expirySeconds,
+        int receiveMaximum,
+        long maxPacketBytes,
+        Optional<String> userName,
+        Optional<byte[]> password,
+        Optional<String> authenticationMethod,
+        Optional<Will> will,
+        UserProperties properties) {
 
     /** A Will Message with its Will Delay Interval. */
     public record Will(ApplicationMessage message, long delaySeconds) {}

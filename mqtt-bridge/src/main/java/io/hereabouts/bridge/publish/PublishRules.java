@@ -35,11 +35,15 @@ public final class PublishRules {
      * @param entities the values of the message's {@code entity} properties
      * @param permitted whether the client may publish to the topic name about an entity, or without one
      */
-    public String keyOf(String publisher, String topic, List<String> entities, Predicate<Optional<EntityId>> permitted) throws RefusedException {
+    public String keyOf(String publisher, String topic, List<String> entities, Predicate<Optional<EntityId>> permitted)
+            throws RefusedException {
         Optional<EntityId> entity = entityOf(entities);
         // Authorization comes first, so that a refusal does not reveal which entities exist.
         if (!permitted.test(entity)) {
-            throw new RefusedException(Reason.NOT_AUTHORIZED, "not authorized to publish to " + topic + entity.map(id -> " about " + id).orElse(""));
+            throw new RefusedException(
+                    Reason.NOT_AUTHORIZED,
+                    "not authorized to publish to " + topic
+                            + entity.map(id -> " about " + id).orElse(""));
         }
         if (entity.isEmpty()) {
             return Keys.ofPublisher(publisher);

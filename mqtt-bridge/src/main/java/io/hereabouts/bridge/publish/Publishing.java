@@ -5,8 +5,8 @@ import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.kafka.EntityPoints;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.kafka.EntityPoints;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.Framing;
@@ -41,7 +41,6 @@ public final class Publishing {
 
         /** As {@link Publishing#write}. */
         CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
-
     }
 
     /** As much as the producer buffers. */
@@ -104,7 +103,6 @@ public final class Publishing {
         }
     }
 
-
     /** Whether Kafka is known not to answer. */
     public boolean isKafkaDown() {
         return kafkaDown.getAsBoolean();
@@ -118,7 +116,10 @@ public final class Publishing {
      */
     public void checkRetained(@Nullable String user, String key, Publication publication) throws RefusedException {
         if (!fitsRetainedMemory(user, key, publication)) {
-            throw new RefusedException(Reason.RETAINED_FULL, "no more messages can be retained, the limit is " + (user == null ? "" : "the user's share of ") + "edge.retained-bytes");
+            throw new RefusedException(
+                    Reason.RETAINED_FULL,
+                    "no more messages can be retained, the limit is " + (user == null ? "" : "the user's share of ")
+                            + "edge.retained-bytes");
         }
     }
 

@@ -70,7 +70,6 @@ public final class ReceivedPublishes {
                 .filter(written -> !written.isCompletedExceptionally());
     }
 
-
     /**
      * Writes a PUBLISH to Kafka; completes when Kafka has it.
      *
@@ -148,7 +147,8 @@ public final class ReceivedPublishes {
     /** What is to be stored. */
     public synchronized List<ReceivedPublish> toList() {
         List<ReceivedPublish> stored = new ArrayList<>();
-        byPacketId.forEach((packetId, entry) -> stored.add(new ReceivedPublish(packetId, entry.publicationId, entry.isWritten())));
+        byPacketId.forEach(
+                (packetId, entry) -> stored.add(new ReceivedPublish(packetId, entry.publicationId, entry.isWritten())));
         return stored;
     }
 }

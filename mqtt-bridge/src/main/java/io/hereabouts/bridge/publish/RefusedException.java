@@ -11,7 +11,22 @@ public final class RefusedException extends Exception {
 
     /** The rule that was broken. */
     public enum Reason {
-        SECOND_ENTITY, BAD_ENTITY, NOT_AUTHORIZED, UNKNOWN_ENTITY, RETAINED_FULL, KAFKA_DOWN, LOCATION, GEOFENCE, EVENT_TIME, TOO_COSTLY, NOT_ACTIVE, JOURNAL_FULL, DOLLAR_TOPIC, TOPIC_NAME, MALFORMED, BUG;
+        SECOND_ENTITY,
+        BAD_ENTITY,
+        NOT_AUTHORIZED,
+        UNKNOWN_ENTITY,
+        RETAINED_FULL,
+        KAFKA_DOWN,
+        LOCATION,
+        GEOFENCE,
+        EVENT_TIME,
+        TOO_COSTLY,
+        NOT_ACTIVE,
+        JOURNAL_FULL,
+        DOLLAR_TOPIC,
+        TOPIC_NAME,
+        MALFORMED,
+        BUG;
 
         /** The value of the tag {@code reason} in the counter of refusals, such as {@code bad_entity}. */
         public String tag() {
@@ -21,7 +36,8 @@ public final class RefusedException extends Exception {
         /** The reason code for the client. MQTT 5 allows each of these codes in a PUBACK, a PUBREC and a CONNACK. */
         public ReasonCode code() {
             return switch (this) {
-                case SECOND_ENTITY, BAD_ENTITY, UNKNOWN_ENTITY, LOCATION, GEOFENCE, EVENT_TIME, MALFORMED -> ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+                case SECOND_ENTITY, BAD_ENTITY, UNKNOWN_ENTITY, LOCATION, GEOFENCE, EVENT_TIME, MALFORMED ->
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
                 case RETAINED_FULL, KAFKA_DOWN, TOO_COSTLY, NOT_ACTIVE, JOURNAL_FULL -> ReasonCode.QUOTA_EXCEEDED;
                 case DOLLAR_TOPIC, TOPIC_NAME -> ReasonCode.TOPIC_NAME_INVALID;
                 case NOT_AUTHORIZED -> ReasonCode.NOT_AUTHORIZED;

@@ -8,13 +8,13 @@ import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.Members;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.SessionKey;
-import io.hereabouts.schemas.kafka.SessionRegistry;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.HashMap;
@@ -78,7 +78,8 @@ public final class FieldEdges {
      * @throws UndecodableException if no PUBLISH packet could deliver the publication
      */
     public Publication unwrap(RelayedPublication relayed) throws UndecodableException {
-        Publication publication = UplinkProtocol.unwrap(relayed, runtime.now(), runtime.config().names());
+        Publication publication =
+                UplinkProtocol.unwrap(relayed, runtime.now(), runtime.config().names());
         return Message.of(relayed.getKey(), publication, 0).publication();
     }
 

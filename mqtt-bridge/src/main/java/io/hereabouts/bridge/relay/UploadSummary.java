@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param entities the entity id, if the publication has one
  * @param geofence the unchecked text of the geofence; null if there is none
  */
-public record UploadSummary(String publisher, String topic, List<String> entities, boolean hasLocation, @Nullable String geofence) {
+public record UploadSummary(
+        String publisher, String topic, List<String> entities, boolean hasLocation, @Nullable String geofence) {
 
     /**
      * How many bytes larger than the original PUBLISH an upload can be. It also contains the client id, the topic name
@@ -44,12 +45,18 @@ public record UploadSummary(String publisher, String topic, List<String> entitie
         try {
             checkEnvelope(relayed);
             checkFields(publication);
-            long bytes = relayed.getPublication().remaining() + PROPERTY_OVERHEAD_BYTES * publication.getUserProperties().size();
+            long bytes = relayed.getPublication().remaining()
+                    + PROPERTY_OVERHEAD_BYTES * publication.getUserProperties().size();
             expect(bytes <= MAX_BYTES, "at most " + MAX_BYTES + " bytes");
         } catch (IllegalArgumentException e) {
             throw new UndecodableException("Invalid upload: " + e.getMessage());
         }
-        return new UploadSummary(publication.getPublisher(), publication.getTopic(), Keys.isEntity(relayed.getKey()) ? List.of(relayed.getKey()) : List.of(), publication.getLocation() != null, publication.getGeofence());
+        return new UploadSummary(
+                publication.getPublisher(),
+                publication.getTopic(),
+                Keys.isEntity(relayed.getKey()) ? List.of(relayed.getKey()) : List.of(),
+                publication.getLocation() != null,
+                publication.getGeofence());
     }
 
     private static void checkEnvelope(RelayedPublication relayed) {

@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.relay;
 
+import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.schemas.avro.UploadWatermark;
 import io.hereabouts.schemas.kafka.SessionKey;
-import io.hereabouts.schemas.kafka.SessionRegistry;
 import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
 import java.time.InstantSource;

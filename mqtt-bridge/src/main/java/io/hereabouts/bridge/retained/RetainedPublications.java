@@ -38,8 +38,7 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
         RetainedTable table = new RetainedTable(runtime.config().publish().retainedBytes());
         this.runtime = runtime;
         this.generations = generations;
-        this.writer =
-                new RetainedWriter(publications, runtime.config().topics().retained(), table, runtime.clock());
+        this.writer = new RetainedWriter(publications, runtime.config().topics().retained(), table, runtime.clock());
         this.reader = RetainedReader.load(runtime, table, writer, generations);
         this.deliveries = new RetainedDeliveries(subscriptions.table(), table, outboxes, reader);
         runtime.every(EdgeRuntime.SWEEP, () -> deliveries.sweep(subscriptions.neighborhoods()));

@@ -38,11 +38,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
      * @param topic {@code retained}
      * @param table the publications that are retained
      */
-    RetainedWriter(
-            PublicationWriter publications,
-            String topic,
-            RetainedTable table,
-            InstantSource clock) {
+    RetainedWriter(PublicationWriter publications, String topic, RetainedTable table, InstantSource clock) {
         this.clock = clock;
         this.publications = publications;
         this.producer = publications.producer();
@@ -69,25 +65,20 @@ final class RetainedWriter implements Publishing.RetainedSink {
         RetainedKey key = new RetainedKey(message.getTopic(), entity);
         // Kafka refuses a timestamp from the future, and the clock of a field edge may be wrong
         long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
-        return publications
-                .write(user, qos, entity, publication, (sender, at, done) -> {
-                    if (at.offset() < 0) {
-                        done.completeExceptionally(
-                                new InvalidOffsetException("Kafka returned no offset for the publication"));
-                        return;
-                    }
-                    sender.send(record(key, at, time, clears ? null : publication, user), (offset, failure) -> {
-                        if (failure == null) {
-                            done.complete(null);
-                        } else {
-                            done.completeExceptionally(failure);
-                        }
-                    });
-                });
+        return publications.write(user, qos, entity, publication, (sender, at, done) -> {
+            if (at.offset() < 0) {
+                done.completeExceptionally(new InvalidOffsetException("Kafka returned no offset for the publication"));
+                return;
+            }
+            sender.send(record(key, at, time, clears ? null : publication, user), (offset, failure) -> {
+                if (failure == null) {
+                    done.complete(null);
+                } else {
+                    done.completeExceptionally(failure);
+                }
+            });
+        });
     }
-
-
-
 
     /**
      * Writes again what stands under a key, because something older was written after it.

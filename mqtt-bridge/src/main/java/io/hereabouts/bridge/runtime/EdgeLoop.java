@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.runtime;
 
-import io.hereabouts.schemas.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

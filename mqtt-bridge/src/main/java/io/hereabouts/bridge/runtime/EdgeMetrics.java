@@ -248,7 +248,6 @@ public final class EdgeMetrics {
         count("hereabouts.edge.wills", "outcome", outcome);
     }
 
-
     /**
      * A publication for a group that goes to another of its members.
      *

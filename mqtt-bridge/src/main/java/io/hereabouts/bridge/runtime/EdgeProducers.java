@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Generations;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.schemas.kafka.TopicFollower;
-import io.hereabouts.schemas.kafka.TopicReader;
-import io.hereabouts.schemas.ops.DaemonThreads;
-import io.hereabouts.schemas.ops.HealthCheck;
-import io.hereabouts.schemas.ops.Started;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.runtime.ops.Started;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -95,7 +95,6 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         return watchdog;
     }
 
-
     public EdgeConfig config() {
         return config;
     }
@@ -137,7 +136,6 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     public void onClose(Runnable task) {
         owned.add(() -> loop.execute(task));
     }
-
 
     /** Runs the task once the broker listens. What it {@linkplain #own owns} is closed before the broker. */
     public void afterStart(Runnable task) {
@@ -303,7 +301,6 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     public CompletionStage<String> end() {
         return end.minimalCompletionStage();
     }
-
 
     /**
      * Runs the {@link #afterStart} tasks.

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.runtime;
 
-import io.hereabouts.schemas.ops.HealthCheck;
+import io.hereabouts.runtime.ops.HealthCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -2,8 +2,8 @@ package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.share.Rendezvous;
+import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
-import io.hereabouts.schemas.kafka.SessionRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

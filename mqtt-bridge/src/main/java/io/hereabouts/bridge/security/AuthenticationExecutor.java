@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.security;
 
-import io.hereabouts.schemas.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

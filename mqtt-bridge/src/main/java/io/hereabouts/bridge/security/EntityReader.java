@@ -2,9 +2,9 @@ package io.hereabouts.bridge.security;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.Entity;
-import io.hereabouts.schemas.kafka.TopicFollower;
-import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import io.hereabouts.bridge.config.Yaml;
-import io.hereabouts.schemas.ops.Urls;
+import io.hereabouts.runtime.ops.Urls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.MalformedURLException;

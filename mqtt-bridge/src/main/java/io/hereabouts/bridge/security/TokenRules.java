@@ -19,7 +19,7 @@ import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.hereabouts.model.text.Sha256;
-import io.hereabouts.schemas.ops.Urls;
+import io.hereabouts.runtime.ops.Urls;
 import java.nio.file.Path;
 import java.security.Key;
 import java.text.ParseException;

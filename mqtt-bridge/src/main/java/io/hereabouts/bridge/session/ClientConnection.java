@@ -16,11 +16,7 @@ public interface ClientConnection extends Link {
      * @param will null if there is none
      */
     record Request(
-            String client,
-            boolean cleanStart,
-            long expirySeconds,
-            Identity identity,
-            @Nullable ClientWill will) {}
+            String client, boolean cleanStart, long expirySeconds, Identity identity, @Nullable ClientWill will) {}
 
     /**
      * Who has connected.
@@ -67,7 +63,6 @@ public interface ClientConnection extends Link {
      * @param tag the value of the tag {@code reason} in the counter of refusals
      */
     void takenOver(String tag, ReasonCode code, String reason);
-
 
     /** Takes no more PUBLISH packets, and ends the connection once those before are acknowledged. */
     void drain();

@@ -52,11 +52,7 @@ final class Connects {
     private final BooleanSupplier kafkaDown;
     private final Map<String, Pending> pending = new LinkedHashMap<>();
 
-    Connects(
-            EdgeContext edge,
-            SessionCoordinator sessions,
-            Subscriptions subscriptions,
-            BooleanSupplier kafkaDown) {
+    Connects(EdgeContext edge, SessionCoordinator sessions, Subscriptions subscriptions, BooleanSupplier kafkaDown) {
         this.edge = edge;
         this.sessions = sessions;
         this.subscriptions = subscriptions;
@@ -182,7 +178,6 @@ final class Connects {
 
     private boolean isResumable(Session session, ClientConnection.Request request) {
         return !request.cleanStart()
-                
                 && !session.isExpired(edge.now())
                 && session.aclDigest.equals(request.identity().aclDigest());
     }

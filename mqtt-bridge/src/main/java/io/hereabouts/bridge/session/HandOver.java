@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.session.OwnClaim.Phase;
+import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.SessionClaim;
-import io.hereabouts.schemas.kafka.StoredClaim;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,8 +40,7 @@ final class HandOver {
     private long lastClaim;
 
     /** @param claims of this edge by client; only this class changes it */
-    HandOver(
-            EdgeContext edge, Map<String, OwnClaim> claims, SessionStates states, SessionWriter writer) {
+    HandOver(EdgeContext edge, Map<String, OwnClaim> claims, SessionStates states, SessionWriter writer) {
         this.edge = edge;
         this.claims = claims;
         this.states = states;
@@ -179,7 +178,8 @@ final class HandOver {
                     .owner(own.client)
                     .map(owner -> "edge " + owner.edge())
                     .orElse("another edge");
-            connection.takenOver(own.isVoid ? "takeover" : "taken_over", 
+            connection.takenOver(
+                    own.isVoid ? "takeover" : "taken_over",
                     own.isVoid ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SESSION_TAKEN_OVER,
                     own.isVoid ? "the client id belongs to another user" : "the client has connected to " + to);
             states.detach(own, session, false, session.expirySeconds);

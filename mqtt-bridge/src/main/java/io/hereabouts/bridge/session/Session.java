@@ -27,7 +27,6 @@ final class Session {
 
     boolean movedHere;
 
-
     Session(Outbox outbox, ReceivedPublishes received, String aclDigest) {
         this.outbox = outbox;
         this.received = received;

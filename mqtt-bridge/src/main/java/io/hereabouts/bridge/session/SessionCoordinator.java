@@ -6,9 +6,9 @@ import io.hereabouts.bridge.runtime.SessionTable.Abort;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.kafka.SessionKey;
-import io.hereabouts.schemas.kafka.SessionRegistry;
-import io.hereabouts.schemas.kafka.StoredClaim;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -54,8 +54,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     private long neededBefore;
     private boolean draining;
 
-    SessionCoordinator(
-            EdgeContext edge, Sessions.Features features, SessionLog log, BooleanSupplier kafkaDown) {
+    SessionCoordinator(EdgeContext edge, Sessions.Features features, SessionLog log, BooleanSupplier kafkaDown) {
         Wills wills = new Wills(
                 will -> features.wills()
                         .publish(will.at(features.table()
@@ -235,7 +234,6 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         }
         return stored;
     }
-
 
     /** To be called every {@link EdgeRuntime#TICK}. */
     void tick() {

@@ -2,10 +2,10 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.schemas.kafka.SessionRegistry;
-import io.hereabouts.schemas.kafka.TopicFollower;
-import io.hereabouts.schemas.kafka.TopicReader;
-import io.hereabouts.schemas.ops.DaemonThreads;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.session.SessionRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

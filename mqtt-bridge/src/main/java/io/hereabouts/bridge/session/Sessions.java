@@ -53,11 +53,7 @@ public final class Sessions {
     /**
      * Returns when the sessions of an earlier run are restored.
      */
-    public Sessions(
-            EdgeRuntime runtime,
-            SessionStore topic,
-            Features features,
-            BooleanSupplier kafkaDown) {
+    public Sessions(EdgeRuntime runtime, SessionStore topic, Features features, BooleanSupplier kafkaDown) {
         EdgeConfig config = runtime.config();
         EdgeContext edge = new EdgeContext(
                 topic.peers(), runtime.runId(), runtime.loop(), runtime.clock(), runtime.metrics(), config.timing());

@@ -135,7 +135,6 @@ public record Constraint(@Nullable Name id, NeighborhoodId neighborhood, String 
         return properties;
     }
 
-
     /** Whether it was subscribed by a prefix of the topic filter, which its copies have before their topic names. */
     public boolean isByTopic() {
         return id != null && id.kind() == NameKind.TOPIC;

@@ -33,8 +33,7 @@ public record Subscription(
      * @param identifier MQTT's subscription identifier
      */
     public record Options(
-            int qos, boolean noLocal, boolean retainAsPublished, int retainHandling, @Nullable Integer identifier) {
-    }
+            int qos, boolean noLocal, boolean retainAsPublished, int retainHandling, @Nullable Integer identifier) {}
 
     /** What makes a subscription replace another. */
     public record Key(String client, SubscribedFilter filter, Optional<String> name) {}
@@ -62,7 +61,6 @@ public record Subscription(
     public boolean isConstrained() {
         return constraint.id() != null;
     }
-
 
     /** False for a plain subscription to topics that begin with {@code $}: no publication is routed to it. */
     public boolean isRouted() {
@@ -125,7 +123,6 @@ public record Subscription(
                 && groupName().equals(other.groupName())
                 && (!isShared() || topicFilter.equals(other.topicFilter));
     }
-
 
     /** What this edge asks of the resolver so that the subscription is served. */
     public Interest interest(EdgeId edge) {

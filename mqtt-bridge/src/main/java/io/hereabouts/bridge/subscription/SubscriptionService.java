@@ -35,7 +35,6 @@ public final class SubscriptionService {
 
         /** Completes when Kafka has the client's session as it is now, or does not answer in time. */
         CompletableFuture<Void> store(String client);
-
     }
 
     private final EdgeRuntime runtime;
@@ -44,15 +43,11 @@ public final class SubscriptionService {
     private final List<SubscriptionListener> listeners;
     private final RegionChanges regions;
 
-
     /** The clients whose locations have changed since their sessions were last stored for that. */
     private final Set<String> moved = new HashSet<>();
 
     public SubscriptionService(
-            EdgeRuntime runtime,
-            Subscriptions subscriptions,
-            Storage sessions,
-            List<SubscriptionListener> listeners) {
+            EdgeRuntime runtime, Subscriptions subscriptions, Storage sessions, List<SubscriptionListener> listeners) {
         this.sessions = sessions;
         this.runtime = runtime;
         this.subscriptions = subscriptions;
@@ -149,7 +144,8 @@ public final class SubscriptionService {
         }
         dollarFilters.remove(wanted.key());
         runtime.metrics().refused("subscribe", "many_status_filters");
-        String reason = wanted.topicFilter().value() + ": a client has at most " + MAX_DOLLAR_FILTERS + " topic filters for topics that begin with '$'";
+        String reason = wanted.topicFilter().value() + ": a client has at most " + MAX_DOLLAR_FILTERS
+                + " topic filters for topics that begin with '$'";
         return new Attempt(null, CompletableFuture.completedFuture(new Verdict(ReasonCode.QUOTA_EXCEEDED, reason)));
     }
 
@@ -187,15 +183,18 @@ public final class SubscriptionService {
             }
         }
         // A change of region that fails is retried later, so it does not fail the SUBSCRIBE.
-        EdgeLoop.watch(CompletableFuture.allOf(beforeSuback.toArray(CompletableFuture<?>[]::new)).handle((done, failure) -> {
-            suback.accept(attempts.stream().map(each -> each.verdict().join()).toList());
-            afterSuback.forEach(Runnable::run);
-            listeners.forEach(SubscriptionListener::acknowledged);
-            return null;
-        }));
+        EdgeLoop.watch(CompletableFuture.allOf(beforeSuback.toArray(CompletableFuture<?>[]::new))
+                .handle((done, failure) -> {
+                    suback.accept(
+                            attempts.stream().map(each -> each.verdict().join()).toList());
+                    afterSuback.forEach(Runnable::run);
+                    listeners.forEach(SubscriptionListener::acknowledged);
+                    return null;
+                }));
     }
 
-    private void serve(PendingSubscription pending, List<CompletableFuture<Void>> beforeSuback, List<Runnable> afterSuback) {
+    private void serve(
+            PendingSubscription pending, List<CompletableFuture<Void>> beforeSuback, List<Runnable> afterSuback) {
         Subscription wanted = pending.wanted();
         Subscription replaced = table().get(wanted.key());
         if (!subscriptions.commit(pending)) {
@@ -207,7 +206,9 @@ public final class SubscriptionService {
         }
         Executor ifStillServed = task -> afterSuback.add(() -> {
             Subscription served = table().get(wanted.key());
-            if (served != null && served.options().equals(wanted.options()) && served.constraint().demandsSame(wanted.constraint())) {
+            if (served != null
+                    && served.options().equals(wanted.options())
+                    && served.constraint().demandsSame(wanted.constraint())) {
                 task.run();
             }
         });
@@ -237,9 +238,6 @@ public final class SubscriptionService {
         subscriptions.restore(served.with(served.constraint().suspended()), runtime.now());
         var unused = sessions.store(served.client());
     }
-
-
-
 
     /**
      * Removes subscriptions of a client, and stores its session; completes with those that it had.

@@ -297,7 +297,6 @@ public final class SubscriptionTable {
         return bytesOf.getOrDefault(client, 0L);
     }
 
-
     private void account(Subscription subscription, int sign) {
         long delta = sign * subscription.bytes();
         memory.add(userOf.apply(subscription.client()), delta);

@@ -201,9 +201,8 @@ public final class Subscriptions {
 
             @Override
             public void refused(ReasonCode reasonCode, String reason) {
-                
-                    refuse(pendingSubscription, reasonCode, disclosed(pendingSubscription, reason));
-                
+
+                refuse(pendingSubscription, reasonCode, disclosed(pendingSubscription, reason));
             }
         };
         pendingSubscription.interests.add(interest);
@@ -310,7 +309,6 @@ public final class Subscriptions {
         return interests.contains(areaInterest(id));
     }
 
-
     /** Whether the interest is held or asked for. */
     boolean holds(Interest interest) {
         return interests.contains(interest);
@@ -413,13 +411,12 @@ public final class Subscriptions {
                 String waiting = pendingSubscription.state == State.ACTIVE
                         ? "the session is catching up"
                         : disclosed(pendingSubscription, interests.waitingFor(pendingSubscription.awaited()));
-                
-                    refuse(
-                            pendingSubscription,
-                            ReasonCode.QUOTA_EXCEEDED,
-                            (pendingSubscription.wanted.neighborhood().hasMembers() ? "neighborhood" : "subscription")
-                                    + " not active after " + pendingSubscription.timeout + " ms: " + waiting);
-                
+
+                refuse(
+                        pendingSubscription,
+                        ReasonCode.QUOTA_EXCEEDED,
+                        (pendingSubscription.wanted.neighborhood().hasMembers() ? "neighborhood" : "subscription")
+                                + " not active after " + pendingSubscription.timeout + " ms: " + waiting);
             }
         }
     }
@@ -513,7 +510,6 @@ public final class Subscriptions {
             pendingSubscription.state = State.ACTIVE;
         }
     }
-
 
     private void ready(PendingSubscription pendingSubscription) {
         if (pendingSubscription.state != State.DONE) {

@@ -19,14 +19,7 @@ public final class SystemTopics {
      */
     public static final TopicFilter ACCESS = TopicFilter.parse(ROOT + "access");
 
-
-
-
     private SystemTopics() {}
-
-
-
-
 
     /** True for topics below {@link #STATUS}. */
     public static boolean isStatus(String topic) {
@@ -40,5 +33,4 @@ public final class SystemTopics {
     public static String status(String neighborhoodId) {
         return STATUS + neighborhoodId.replace("%", "%25").replace("+", "%2B").replace("#", "%23");
     }
-
 }

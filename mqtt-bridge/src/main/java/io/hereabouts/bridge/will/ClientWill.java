@@ -1,13 +1,13 @@
 package io.hereabouts.bridge.will;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.Will;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.SessionKey;
-import io.hereabouts.schemas.kafka.StoredClaim;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;

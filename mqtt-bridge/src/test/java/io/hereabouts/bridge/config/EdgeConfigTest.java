@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.settings.Settings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

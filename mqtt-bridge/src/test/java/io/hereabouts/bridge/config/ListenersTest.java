@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
-import io.hereabouts.schemas.settings.StackSettings.ClientCertificate;
-import io.hereabouts.schemas.settings.StackSettings.MqttListener;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings.ClientCertificate;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

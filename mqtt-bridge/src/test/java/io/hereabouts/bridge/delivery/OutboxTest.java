@@ -170,7 +170,6 @@ class OutboxTest {
         assertThat(edge.dropped(DropReason.RETENTION)).isEqualTo(2);
     }
 
-
     @ParameterizedTest
     @CsvSource({"false, a, b", "true, c, d"})
     void shouldDropByTheQueueStrategy(boolean discardOldest, String first, String second) {

@@ -47,10 +47,10 @@ public final class RecordingLink implements Link {
         }
     }
 
-
-@Override
-public Options options() { return new Options(receiveMaximum, maxPacketBytes, false); }
-
+    @Override
+    public Options options() {
+        return new Options(receiveMaximum, maxPacketBytes, false);
+    }
 
     @Override
     public void send(List<Outbound> batch, @Nullable Runnable written) {

@@ -77,7 +77,11 @@ public final class Channels {
 
     /** The event loop that serves one of the open connections of a running HiveMQ. */
     public static Executor anyEventLoop(EmbeddedBroker hivemq) {
-        Object gauge = Objects.requireNonNull(hivemq.metrics().getGauges().get(HiveMQMetrics.CONNECTIONS_OVERALL_CURRENT.name()));
-        return ((ChannelGroup) Fields.get(gauge, "allChannels")).iterator().next().eventLoop();
+        Object gauge = Objects.requireNonNull(
+                hivemq.metrics().getGauges().get(HiveMQMetrics.CONNECTIONS_OVERALL_CURRENT.name()));
+        return ((ChannelGroup) Fields.get(gauge, "allChannels"))
+                .iterator()
+                .next()
+                .eventLoop();
     }
 }

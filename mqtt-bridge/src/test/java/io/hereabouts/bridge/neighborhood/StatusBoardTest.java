@@ -157,7 +157,6 @@ class StatusBoardTest {
         assertThat(told).isEmpty();
     }
 
-
     private void want(String client, TopicFilter filter) {
         table.put(toStatus(client, filter));
         board.subscribed(toStatus(client, filter));

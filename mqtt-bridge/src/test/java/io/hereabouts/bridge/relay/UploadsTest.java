@@ -2,8 +2,8 @@ package io.hereabouts.bridge.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.schemas.kafka.SessionKey;
-import io.hereabouts.schemas.kafka.SessionRegistry;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.hereabouts.bridge.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.testkit.kafka.KafkaProxy;
 import io.hereabouts.testkit.kafka.TestKafka;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.kafka.SessionKey;
-import io.hereabouts.schemas.kafka.SessionRegistry;
 import io.hereabouts.schemas.record.Framing;
 import java.util.List;
 import java.util.function.UnaryOperator;

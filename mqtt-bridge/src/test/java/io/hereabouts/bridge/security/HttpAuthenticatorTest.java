@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.password4j.BcryptFunction;
 import io.hereabouts.bridge.config.SecuritySettings;
+import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
-import io.hereabouts.schemas.ops.HttpStatusException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -157,7 +157,6 @@ final class SimulatedClient {
             return request;
         }
 
-
         @Override
         public Remote remote() {
             return new Remote("", "", "5.0");
@@ -283,9 +282,9 @@ final class SimulatedClient {
             disconnect(ReasonCode.SERVER_SHUTTING_DOWN, "");
         }
 
-@Override
-public Options options() { return new Options(receiveMaximum, Long.MAX_VALUE, false); }
-
-
+        @Override
+        public Options options() {
+            return new Options(receiveMaximum, Long.MAX_VALUE, false);
+        }
     }
 }

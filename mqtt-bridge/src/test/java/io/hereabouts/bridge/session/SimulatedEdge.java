@@ -21,10 +21,10 @@ import io.hereabouts.bridge.shared.WithoutGroups;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Resolved;
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.kafka.SessionRegistry;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.Framing;
@@ -259,9 +259,4 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
     public void withdraw(Interest interest) {
         otherWrites.add(() -> kafka.withdraw(interest));
     }
-
-
-
-
-
 }

@@ -5,7 +5,7 @@ import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.schemas.kafka.Durability;
+import io.hereabouts.runtime.kafka.Durability;
 import io.hereabouts.testkit.city.SeededCity;
 import java.time.Duration;
 import java.util.ArrayList;

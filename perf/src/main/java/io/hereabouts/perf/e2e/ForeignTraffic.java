@@ -2,8 +2,8 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.schemas.kafka.TopicAdmin;
-import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TopicReader;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -4,7 +4,7 @@ import io.hereabouts.launcher.WorldTarget;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.resolver.world.WorldUnavailableException;
-import io.hereabouts.schemas.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
 import java.util.List;
 
 /**

@@ -1,8 +1,9 @@
 package io.hereabouts.perf.harness;
 
 import io.hereabouts.resolver.world.postgis.PostgisConnection;
-import io.hereabouts.schemas.ops.Urls;
+import io.hereabouts.runtime.ops.Urls;
 import io.hereabouts.testkit.postgis.TestPostgis;
+import java.net.URL;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;

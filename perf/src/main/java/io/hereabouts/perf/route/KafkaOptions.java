@@ -1,9 +1,9 @@
 package io.hereabouts.perf.route;
 
 import io.hereabouts.perf.harness.Benchmark;
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.settings.InvalidSettingsException;
-import io.hereabouts.schemas.settings.Settings;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

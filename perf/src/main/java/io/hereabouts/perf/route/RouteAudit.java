@@ -1,7 +1,7 @@
 package io.hereabouts.perf.route;
 
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.Delivery;
-import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;

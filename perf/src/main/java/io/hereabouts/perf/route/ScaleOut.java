@@ -6,7 +6,7 @@ import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.router.RouterConfig;
-import io.hereabouts.schemas.kafka.TopicReader;
+import io.hereabouts.runtime.kafka.TopicReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 

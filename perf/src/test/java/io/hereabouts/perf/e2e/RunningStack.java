@@ -2,9 +2,9 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.WorldSource;
-import io.hereabouts.schemas.kafka.KafkaConnection;
-import io.hereabouts.schemas.settings.Settings;
-import io.hereabouts.schemas.settings.StackSettings;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.hereabouts.resolver.expiry;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.kafka.EdgeRegistry;
-import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
-import io.hereabouts.schemas.kafka.EdgesLog;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.EdgeRegistry;
+import io.hereabouts.runtime.kafka.EdgeRegistry.Lease;
+import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.kafka.TopicFollower;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.HashMap;

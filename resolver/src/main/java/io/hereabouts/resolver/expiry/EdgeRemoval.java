@@ -1,18 +1,18 @@
 package io.hereabouts.resolver.expiry;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.kafka.EdgeRegistry.Lease;
-import io.hereabouts.schemas.kafka.EdgeRegistry.Removal;
-import io.hereabouts.schemas.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.EdgeRegistry.Lease;
+import io.hereabouts.runtime.kafka.EdgeRegistry.Removal;
+import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.RemovalPhase;
+import io.hereabouts.runtime.kafka.StoredInterest;
+import io.hereabouts.runtime.session.OrphanedSessionCleanup;
+import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.schemas.kafka.Generations;
-import io.hereabouts.schemas.kafka.GenerationsTopic;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.kafka.OrphanedSessionCleanup;
-import io.hereabouts.schemas.kafka.RemovalPhase;
 import io.hereabouts.schemas.kafka.SessionKey;
-import io.hereabouts.schemas.kafka.SessionRegistry;
-import io.hereabouts.schemas.kafka.StoredInterest;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -3,11 +3,11 @@ package io.hereabouts.resolver.filters;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.resolver.ownership.OffsetTracker;
+import io.hereabouts.runtime.kafka.DeadLetters;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.avro.FilterPosition;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Resolved;
-import io.hereabouts.schemas.kafka.DeadLetters;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class FilterWriter implements AutoCloseable {
         this.topics = topics;
         this.replies = ReplyWriter.start(kafka, topics, metrics);
         Map<String, Object> settings = kafka.producer("hereabouts-resolver-filters");
-        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * KafkaConnection.MAX_FILTER_RECORD_BYTES);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_FILTER_RECORD_BYTES);
         // a decision begins a batch in many partitions, mostly for a few bytes, and the producer never frees a batch
         settings.put(ProducerConfig.BATCH_SIZE_CONFIG, 16_384);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 20_000);

@@ -1,9 +1,9 @@
 package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Resolved;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.ByteBuffer;

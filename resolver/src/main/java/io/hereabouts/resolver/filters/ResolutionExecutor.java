@@ -15,7 +15,7 @@ import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class ResolutionExecutor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ResolutionExecutor.class);
 
     /** Leaves space for the other fields of a slice and for its key. */
-    private static final int MAX_SLICE_BYTES = KafkaConnection.MAX_FILTER_RECORD_BYTES - 1_024;
+    private static final int MAX_SLICE_BYTES = TopicCatalogue.MAX_FILTER_RECORD_BYTES - 1_024;
 
     /** 250,000 positions; an area goes to an edge in one record. */
     private static final int MAX_AREA_BYTES = 4_000_000;

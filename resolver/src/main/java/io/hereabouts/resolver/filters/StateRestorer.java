@@ -2,10 +2,10 @@ package io.hereabouts.resolver.filters;
 
 import io.hereabouts.resolver.ownership.OwnershipEpoch;
 import io.hereabouts.resolver.ownership.PartitionAssignment;
-import io.hereabouts.schemas.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.kafka.TopicFollower;
-import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;
 import java.util.List;

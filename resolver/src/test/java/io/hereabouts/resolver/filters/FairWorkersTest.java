@@ -3,7 +3,7 @@ package io.hereabouts.resolver.filters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.schemas.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -80,12 +80,12 @@ public record Generations(Generation current, Optional<Generation> next, boolean
     }
 
     /** Key of the record. */
-    static byte[] key() {
+    public static byte[] key() {
         return KEY.clone();
     }
 
     /** Value of the record. */
-    byte[] value() {
+    public byte[] value() {
         return Framing.encode(new PartitionExpansionState(
                 current.number(),
                 current.partitions(),
@@ -95,12 +95,12 @@ public record Generations(Generation current, Optional<Generation> next, boolean
     }
 
     /** Headers of the record. */
-    Headers headers() {
+    public Headers headers() {
         return new RecordHeaders().add(HIGHEST, String.valueOf(highest).getBytes(StandardCharsets.UTF_8));
     }
 
     /** What a record says. */
-    static Generations parse(byte[] value, Headers headers) throws UndecodableException {
+    public static Generations parse(byte[] value, Headers headers) throws UndecodableException {
         PartitionExpansionState state = Framing.decode(value, PartitionExpansionState.class);
         Header highest = headers.lastHeader(HIGHEST);
         try {

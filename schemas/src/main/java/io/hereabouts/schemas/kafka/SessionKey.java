@@ -45,7 +45,7 @@ public record SessionKey(String client, String claim, String part) {
         return client.isEmpty() && !isUpload();
     }
 
-    boolean isUpload() {
+    public boolean isUpload() {
         return client.isEmpty() && part.startsWith(UPLOAD_PREFIX);
     }
 

@@ -30,6 +30,9 @@ public record TopicCatalogue(
     /** The most bytes that a value in {@code sessions} may have. */
     public static final int MAX_SESSION_RECORD_BYTES = 8 << 20;
 
+    /** The largest record of {@code filters}, in bytes. */
+    public static final int MAX_FILTER_RECORD_BYTES = 16 * 1024 * 1024;
+
     /** Offline sessions wait in the deliveries. Their edge deletes what no session needs much sooner. */
     private static final int DELIVERY_RETENTION_FACTOR = 7;
 
@@ -100,7 +103,7 @@ public record TopicCatalogue(
         return partitions;
     }
 
-    /** The sessions of all edges; see {@link SessionRegistry}. */
+    /** The sessions of all edges. */
     public String sessions() {
         return prefix + "sessions";
     }
@@ -188,7 +191,7 @@ public record TopicCatalogue(
                         1,
                         delete(Map.of(
                                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-                                String.valueOf(KafkaConnection.MAX_FILTER_RECORD_BYTES + 65_536))))));
+                                String.valueOf(MAX_FILTER_RECORD_BYTES + 65_536))))));
         return all;
     }
 
@@ -202,7 +205,7 @@ public record TopicCatalogue(
                         partitions(),
                         compact(Map.of(
                                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-                                String.valueOf(KafkaConnection.MAX_FILTER_RECORD_BYTES + 65_536),
+                                String.valueOf(MAX_FILTER_RECORD_BYTES + 65_536),
                                 TopicConfig.SEGMENT_BYTES_CONFIG,
                                 "67108864"))));
     }

@@ -2,8 +2,8 @@ package io.hereabouts.resolver.world.feed;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.avro.Entity;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
@@ -44,7 +44,7 @@ final class EntityWriter implements AutoCloseable {
         this.progress = progress;
         Map<String, Object> settings = kafka.producer("hereabouts-entities");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
-        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * KafkaConnection.MAX_FILTER_RECORD_BYTES);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_FILTER_RECORD_BYTES);
         this.producer = new KafkaProducer<>(settings);
     }
 

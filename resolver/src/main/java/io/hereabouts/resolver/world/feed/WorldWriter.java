@@ -3,12 +3,12 @@ package io.hereabouts.resolver.world.feed;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.kafka.ChangeSetHeader;
-import io.hereabouts.schemas.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.PropertiesHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.kafka.TopicReader;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
@@ -56,7 +56,7 @@ public final class WorldWriter implements AutoCloseable {
                 .assign(partitions);
         Map<String, Object> settings = kafka.producer("hereabouts-world");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
-        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * KafkaConnection.MAX_FILTER_RECORD_BYTES);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_FILTER_RECORD_BYTES);
         settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, topics.prefix() + "world");
         this.producer = new KafkaProducer<>(settings);
     }

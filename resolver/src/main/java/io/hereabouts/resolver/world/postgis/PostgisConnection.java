@@ -1,7 +1,7 @@
 package io.hereabouts.resolver.world.postgis;
 
 import com.zaxxer.hikari.util.DriverDataSource;
-import io.hereabouts.schemas.ops.Urls;
+import io.hereabouts.runtime.ops.Urls;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

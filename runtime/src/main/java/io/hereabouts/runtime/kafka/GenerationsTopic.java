@@ -1,0 +1,158 @@
+package io.hereabouts.runtime.kafka;
+
+import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.schemas.kafka.Generation;
+import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the Kafka topic {@code generations} from its beginning. As long as the topic is empty, there is only the
+ * first generation, with the partitions of the settings. Thread-safe.
+ */
+public final class GenerationsTopic implements HealthCheck, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GenerationsTopic.class);
+
+    private final TopicReader reader;
+    private final TopicFollower follower;
+    private final Consumer<Generations> onChange;
+    private volatile Generations now;
+
+    private GenerationsTopic(TopicReader reader, Generation first, Consumer<Generations> onChange) {
+        this.reader = reader;
+        this.onChange = onChange;
+        this.now = Generations.only(first);
+        this.follower = new TopicFollower(reader, this::poll);
+    }
+
+    /**
+     * Reads the topic to its end, then follows it.
+     *
+     * @param topics as the settings have them
+     * @param onChange called with the current state before this returns, then on the follower's thread with each change
+     * @throws TimeoutException if the topic cannot be read, or not in time
+     */
+    public static GenerationsTopic follow(
+            KafkaConnection kafka,
+            String clientId,
+            TopicCatalogue topics,
+            Duration timeout,
+            Consumer<Generations> onChange)
+            throws InterruptedException, TimeoutException {
+        GenerationsTopic topic = load(kafka, clientId, topics, timeout, onChange);
+        onChange.accept(topic.now);
+        topic.follower.start();
+        return topic;
+    }
+
+    /** Reads the current state once. */
+    public static Generations read(KafkaConnection kafka, TopicCatalogue topics, Duration timeout)
+            throws InterruptedException, TimeoutException {
+        try (GenerationsTopic topic = load(kafka, "hereabouts-generations", topics, timeout, change -> {})) {
+            return topic.now;
+        }
+    }
+
+    private static GenerationsTopic load(
+            KafkaConnection kafka,
+            String clientId,
+            TopicCatalogue topics,
+            Duration timeout,
+            Consumer<Generations> onChange)
+            throws InterruptedException, TimeoutException {
+        Map<String, Object> settings = kafka.consumer(clientId);
+        settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Math.toIntExact(timeout.toMillis()));
+        TopicReader reader = TopicReader.open(settings).assign(List.of(new TopicPartition(topics.generations(), 0)));
+        GenerationsTopic topic = new GenerationsTopic(reader, topics.generation(), onChange);
+        try {
+            reader.readToEnd(topic::apply);
+            return topic;
+        } catch (KafkaException e) {
+            Thread.interrupted();
+            topic.close();
+            if (e instanceof InterruptException) {
+                throw new InterruptedException(e.getMessage());
+            }
+            String what = "Kafka topic " + topics.generations() + " at " + kafka.bootstrapServers();
+            throw new TimeoutException(
+                    e instanceof org.apache.kafka.common.errors.TimeoutException
+                            ? "Timed out after " + timeout.toSeconds() + " s reading " + what
+                                    + "; if it is missing run 'hereabouts topics init'"
+                            : what + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Writes which generations there are from now on. There may be only one writer at a time.
+     *
+     * @return the log append time, in milliseconds since 1970-01-01T00:00Z
+     */
+    public static long write(KafkaConnection kafka, TopicCatalogue topics, Generations generations)
+            throws ExecutionException, InterruptedException {
+        try (KafkaProducer<byte[], byte[]> producer =
+                new KafkaProducer<>(kafka.producer("hereabouts-generations-writer"))) {
+            return producer.send(new ProducerRecord<>(
+                            topics.generations(), 0, Generations.key(), generations.value(), generations.headers()))
+                    .get()
+                    .timestamp();
+        }
+    }
+
+    /** The latest state that was read. */
+    public Generations now() {
+        return now;
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return follower.dead();
+    }
+
+    @Override
+    public List<String> notReady() {
+        return follower.notReady();
+    }
+
+    private void poll() {
+        Generations before = now;
+        reader.poll().forEach(this::apply);
+        if (!now.equals(before)) {
+            LOG.info("Generations changed: {}", now);
+            onChange.accept(now);
+        }
+    }
+
+    private void apply(ConsumerRecord<byte[], byte[]> record) {
+        if (!Arrays.equals(record.key(), Generations.key()) || record.value() == null) {
+            return;
+        }
+        try {
+            now = Generations.parse(record.value(), record.headers());
+        } catch (UndecodableException e) {
+            LOG.warn("Skipping record {} of Kafka topic {}: {}", record.offset(), record.topic(), e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        follower.close();
+    }
+}

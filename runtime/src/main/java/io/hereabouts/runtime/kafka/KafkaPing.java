@@ -1,0 +1,72 @@
+package io.hereabouts.runtime.kafka;
+
+import io.hereabouts.runtime.ops.Dependency;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** Asks whether Kafka answers, and which topics it has. Thread-safe. */
+public final class KafkaPing implements AutoCloseable {
+
+    private static final int TIMEOUT_MILLIS = 2_000;
+
+    private final String servers;
+    private final Admin admin;
+
+    public KafkaPing(KafkaConnection kafka, String clientId) {
+        this.servers = kafka.bootstrapServers();
+        this.admin = Admin.create(withShortTimeouts(kafka, clientId));
+    }
+
+    /** Settings of an admin client that gives Kafka two seconds for an answer. */
+    public static Map<String, Object> withShortTimeouts(KafkaConnection kafka, String clientId) {
+        Map<String, Object> settings = kafka.base(clientId);
+        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+        return settings;
+    }
+
+    /** A line that says so if Kafka does not answer within two seconds; empty if it does. */
+    public List<String> problems() {
+        return causes().stream()
+                .map(cause -> "Kafka at " + servers + " does not answer: " + cause)
+                .toList();
+    }
+
+    /** Kafka, as this asks it. */
+    public Dependency dependency() {
+        return new Dependency("Kafka at " + servers, this::causes);
+    }
+
+    /**
+     * The names of the Kafka topics that this client may describe.
+     *
+     * @throws ExecutionException if Kafka does not answer within two seconds
+     */
+    public Set<String> topicNames() throws ExecutionException, InterruptedException {
+        return admin.listTopics().names().get();
+    }
+
+    private List<String> causes() {
+        try {
+            admin.describeCluster().nodes().get();
+            return List.of();
+        } catch (ExecutionException e) {
+            return List.of(
+                    e.getCause() instanceof TimeoutException ? "timed out after 2 s" : String.valueOf(e.getCause()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return List.of("interrupted");
+        }
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ZERO);
+    }
+}

@@ -1,0 +1,209 @@
+package io.hereabouts.runtime.kafka;
+
+import io.hereabouts.runtime.ops.HealthCheck;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows Kafka topics on a thread of its own, as Kafka Connect's {@code KafkaBasedLog} does. It owns a
+ * {@link TopicReader} and continues where that stands; after {@link #start} only the follower's thread may use the
+ * reader. The thread has the name of the reader's client id. Thread-safe.
+ *
+ * <p>A {@link KafkaException}, or ten seconds without a successful fetch, begins an outage: the follower retries
+ * and is not ready, which the process' {@code OutageLog} reports. A position that is out of range is reset to
+ * where the reader began. Any other exception is a bug: it is logged and the follower continues. An {@link Error} ends
+ * the thread, and the follower is dead.
+ */
+public final class TopicFollower implements HealthCheck, AutoCloseable {
+
+    /** What the follower's thread repeats. */
+    @FunctionalInterface
+    public interface Task {
+
+        /** Polls the reader once and handles the records. May also reassign the reader and do periodic work. */
+        void poll() throws InterruptedException;
+
+        /** Called when {@link #poll} has failed, after any offset reset. If this throws, the follower dies. */
+        default void onError(RuntimeException error) {}
+
+        /**
+         * Called last on the thread, while the reader is still open.
+         *
+         * @param cause of the thread's death; null if the follower was closed
+         */
+        default void onStop(@Nullable Throwable cause) {}
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
+    private static final Duration OUTAGE_AFTER = Duration.ofSeconds(10);
+    private static final Duration RETRY_BACKOFF = Duration.ofMillis(200);
+    private static final Duration INTERRUPT_AFTER = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final TopicReader reader;
+    private final Task task;
+    private final Duration outageAfter;
+    private final Thread thread;
+
+    private volatile @Nullable String outage;
+    private volatile @Nullable Throwable death;
+    private volatile boolean closing;
+    private boolean stopped;
+
+    /** A follower that repeats the task once it is started. */
+    public TopicFollower(TopicReader reader, Task task) {
+        this(reader, task, OUTAGE_AFTER);
+    }
+
+    TopicFollower(TopicReader reader, Task task, Duration outageAfter) {
+        this.reader = reader;
+        this.task = task;
+        this.outageAfter = outageAfter;
+        this.thread = new Thread(this::run, reader.clientId());
+        thread.setDaemon(true);
+    }
+
+    /** A follower that passes each record to a callback once it is started. */
+    public static TopicFollower of(TopicReader reader, Consumer<ConsumerRecord<byte[], byte[]>> onRecord) {
+        return new TopicFollower(reader, () -> reader.poll().forEach(onRecord));
+    }
+
+    /** Starts the thread and returns at once. To load a topic first, call {@link TopicReader#readToEnd} before. */
+    public void start() {
+        thread.start();
+    }
+
+    /** Aborts the task's current or next blocking call to Kafka; the task is then run again. */
+    public void wakeup() {
+        reader.consumer().wakeup();
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return Optional.ofNullable(death).map(cause -> "Thread " + thread.getName() + " has died: " + cause);
+    }
+
+    @Override
+    public List<String> notReady() {
+        return Optional.ofNullable(outage).stream().toList();
+    }
+
+    private void run() {
+        try {
+            while (!closing) {
+                pollOnce();
+            }
+        } catch (InterruptedException | RuntimeException | Error e) {
+            if (!closing) {
+                death = e;
+                LOG.error("Thread {} has died", thread.getName(), e);
+            }
+        } finally {
+            markStopped();
+            // an interrupt from close() must not abort the task's last work
+            Thread.interrupted();
+            try (reader) {
+                task.onStop(death);
+            }
+        }
+    }
+
+    private void pollOnce() throws InterruptedException {
+        try {
+            task.poll();
+            trackOutage();
+        } catch (WakeupException e) {
+            LOG.trace("{} was woken up", thread.getName());
+        } catch (InterruptException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            if (!closing) {
+                recover(e);
+            }
+        }
+    }
+
+    private void recover(RuntimeException error) throws InterruptedException {
+        if (error instanceof OffsetOutOfRangeException outOfRange) {
+            LOG.warn("{} resets its offsets; records may be missing: {}", thread.getName(), error.getMessage());
+            reader.resetOffsets(outOfRange.partitions());
+        } else if (error instanceof KafkaException) {
+            beginOutage(error.toString());
+        } else {
+            LOG.error("Unexpected error in {}; continuing with the next poll", thread.getName(), error);
+        }
+        task.onError(error);
+        TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF.toMillis());
+    }
+
+    private void trackOutage() {
+        Duration unanswered = reader.unansweredFor();
+        if (unanswered.compareTo(outageAfter) > 0) {
+            beginOutage("no successful fetch for " + outageAfter.toSeconds() + " s");
+        } else if (unanswered.isZero() && outage != null) {
+            LOG.debug("{} reads {} again", thread.getName(), reader.topics());
+            outage = null;
+        }
+    }
+
+    private void beginOutage(String cause) {
+        String message = thread.getName() + " cannot read " + reader.topics() + ": " + cause;
+        if (outage == null) {
+            LOG.debug("{}; retrying", message);
+        }
+        outage = message;
+    }
+
+    private synchronized void markStopped() {
+        stopped = true;
+    }
+
+    private synchronized void interruptUnlessStopped() {
+        if (!stopped) {
+            thread.interrupt();
+        }
+    }
+
+    /**
+     * Stops the thread and closes the reader. A task that is still busy after a second is interrupted. Waits up to 30 s
+     * for the thread, unless called on it.
+     */
+    @Override
+    public void close() {
+        if (closing) {
+            return;
+        }
+        closing = true;
+        if (thread.getState() == Thread.State.NEW) {
+            markStopped();
+            reader.close();
+        } else if (!thread.equals(Thread.currentThread())) {
+            wakeup();
+            awaitThread();
+        }
+    }
+
+    private void awaitThread() {
+        try {
+            thread.join(INTERRUPT_AFTER.toMillis());
+            interruptUnlessStopped();
+            thread.join(CLOSE_TIMEOUT.toMillis());
+            if (thread.isAlive()) {
+                LOG.warn("Thread {} did not stop within {} s", thread.getName(), CLOSE_TIMEOUT.toSeconds());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.hereabouts.runtime.ops;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps threads from waiting for slow clients. It calls the next handler only when the whole request has arrived, and
+ * takes the whole response from that handler at once. The server's {@link BoundedConnector} limits the memory for both.
+ * Thread-safe.
+ */
+public final class BufferingHandler extends Handler.Wrapper {
+
+    /** The request attribute with the body, a {@code byte[]}. If it exceeds the limit, it may be incomplete. */
+    public static final String BODY = BufferingHandler.class.getName() + ".body";
+
+    /** A response that has this header with the value {@code no} is sent as it is written, as nginx does too. */
+    public static final String BUFFERING_HEADER = "X-Accel-Buffering";
+
+    /** For each thread, the JDK keeps a direct buffer as large as its largest write. */
+    private static final int MAX_WRITE_BYTES = 32 << 10;
+
+    /** Parsed, many short header fields take thirty times their size, for as long as a handler keeps the request. */
+    private static final int MAX_HEADER_FIELDS = 200;
+
+    private final int maxBodyBytes;
+
+    /** @param maxBodyBytes the next handler has to refuse a larger {@link #BODY} */
+    public BufferingHandler(int maxBodyBytes) {
+        this.maxBodyBytes = maxBodyBytes;
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        if (request.getHeaders().size() > MAX_HEADER_FIELDS) {
+            Response.writeError(
+                    request, response, callback, 431, "expected at most " + MAX_HEADER_FIELDS + " header fields");
+            return true;
+        }
+        // a connection is not idle while a handler works; reads and writes still time out
+        request.addIdleTimeoutListener(timeout -> false);
+        new Exchange(request, response, callback).read();
+        return true;
+    }
+
+    private final class Exchange extends Response.Wrapper {
+
+        private final BoundedConnector.Peer peer;
+        private final Callback done;
+        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+        private final List<ByteBuffer> written = new ArrayList<>();
+
+        Exchange(Request request, Response response, Callback done) {
+            super(request, response);
+            this.peer = (BoundedConnector.Peer)
+                    request.getConnectionMetaData().getConnection().getEndPoint();
+            this.done = Callback.from(peer::responseSent, done);
+            peer.headersRead();
+        }
+
+        void read() {
+            for (Content.Chunk chunk = getRequest().read();
+                    chunk != null;
+                    chunk = getRequest().read()) {
+                if (Content.Chunk.isFailure(chunk)) {
+                    abort(chunk.getFailure());
+                    return;
+                }
+                body.writeBytes(BufferUtil.toArray(chunk.getByteBuffer()));
+                chunk.release();
+                if (chunk.isLast() || body.size() > maxBodyBytes) {
+                    answer();
+                    return;
+                }
+            }
+            getRequest().demand(this::read);
+        }
+
+        private void answer() {
+            getRequest().setAttribute(BODY, body.toByteArray());
+            var answered = new Callback.Completable();
+            peer.beginWork();
+            try {
+                if (!getHandler().handle(getRequest(), this, answered)) {
+                    Response.writeError(getRequest(), this, answered, 404);
+                }
+            } catch (Exception | Error e) {
+                answered.failed(e);
+            }
+            peer.awaitClient(0);
+            var unused = answered.whenComplete((nothing, failure) -> {
+                if (failure == null) {
+                    send();
+                } else {
+                    done.failed(failure);
+                }
+            });
+        }
+
+        @Override
+        public void write(boolean last, @Nullable ByteBuffer content, Callback callback) {
+            if (getHeaders().contains(BUFFERING_HEADER, "no")) {
+                super.write(last, content, callback);
+                return;
+            }
+            while (content != null && content.hasRemaining()) {
+                byte[] copy = new byte[Math.min(content.remaining(), MAX_WRITE_BYTES)];
+                content.get(copy);
+                written.add(ByteBuffer.wrap(copy));
+            }
+            callback.succeeded();
+        }
+
+        @Override
+        public void reset() {
+            super.reset();
+            written.clear();
+        }
+
+        private void send() {
+            if (written.isEmpty()) {
+                done.succeeded();
+                return;
+            }
+            Content.Source content = Content.Source.from(written.toArray(ByteBuffer[]::new));
+            getHeaders().put(HttpHeader.CONTENT_LENGTH, content.getLength());
+            peer.awaitClient(content.getLength());
+            Content.copy(content, getWrapped(), Callback.from(done::succeeded, this::abort));
+        }
+
+        /** Jetty does not log an {@link EofException}, so clients cannot fill the log by breaking off. */
+        private void abort(Throwable cause) {
+            peer.close();
+            done.failed(new EofException(cause));
+        }
+    }
+}

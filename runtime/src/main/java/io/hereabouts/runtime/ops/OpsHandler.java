@@ -1,0 +1,206 @@
+package io.hereabouts.runtime.ops;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.runtime.ops.PublicApi.Answer;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides what each path answers. Thread-safe. */
+final class OpsHandler extends Handler.Abstract {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OpsHandler.class);
+    private static final String TEXT = "text/plain; charset=utf-8";
+    private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String JSON = "application/json";
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final Pattern LOCAL_OR_LITERAL = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-f:]+])(:\\d+)?");
+
+    private final SharedAnswer metrics;
+    private final SharedAnswer readiness;
+    private final ProcessHealth health;
+    private final boolean isLoopback;
+
+    /** By method and path, such as {@code GET /clients}. */
+    private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
+
+    private final Map<String, PublicApi> apisByPrefix = new ConcurrentSkipListMap<>();
+
+    /** Computes one answer for all requests that arrive meanwhile, so that any number of them takes one thread. */
+    private static final class SharedAnswer {
+        private final Supplier<Answer> answer;
+        private final Executor threads;
+        private @Nullable CompletableFuture<Answer> pending;
+
+        SharedAnswer(Supplier<Answer> answer, Executor threads) {
+            this.answer = answer;
+            this.threads = threads;
+        }
+
+        synchronized CompletableFuture<Answer> get() {
+            if (pending == null || pending.isDone()) {
+                pending = CompletableFuture.supplyAsync(answer, threads);
+            }
+            return pending;
+        }
+    }
+
+    OpsHandler(PrometheusMeterRegistry registry, ProcessHealth health, boolean isLoopback, Executor threads) {
+        this.isLoopback = isLoopback;
+        this.health = health;
+        this.metrics = new SharedAnswer(() -> new Answer(200, PROMETHEUS, registry.scrape()), threads);
+        this.readiness = new SharedAnswer(() -> json("ready", health.ready()), threads);
+    }
+
+    void serve(String method, String path, Route route) {
+        routes.put(method + " " + path, route);
+    }
+
+    void mount(String prefix, PublicApi api) {
+        apisByPrefix.put(prefix, api);
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
+        String path = Objects.requireNonNullElse(request.getHttpURI().getDecodedPath(), "");
+        CompletableFuture<Answer> answer =
+                switch (method + " " + path) {
+                    case "GET /metrics" -> metrics.get();
+                    case "GET /health/ready" -> readiness.get();
+                    default -> CompletableFuture.completedFuture(answer(method, path, request));
+                };
+        var unused = answer.exceptionally(e -> failed(path, e)).thenAccept(ready -> send(ready, response, callback));
+        return true;
+    }
+
+    private static void send(Answer answer, Response response, Callback callback) {
+        response.setStatus(answer.status());
+        response.getHeaders()
+                .put("Content-Type", answer.contentType())
+                .put("X-Content-Type-Options", "nosniff")
+                .put("Cache-Control", "no-store");
+        if (answer.status() == 401) {
+            response.getHeaders().put("WWW-Authenticate", "Basic realm=\"hereabouts\", charset=\"UTF-8\"");
+        }
+        Content.Sink.write(response, true, answer.body(), callback);
+    }
+
+    private Answer answer(String method, String path, Request request) {
+        try {
+            if (method.equals("GET") && path.equals("/health/live")) {
+                return json("live", health.live());
+            }
+            Route route = routes.get(method + " " + path);
+            if (route != null) {
+                return answer(route, request);
+            }
+            for (var api : apisByPrefix.entrySet()) {
+                if (path.startsWith(api.getKey())) {
+                    byte[] body = (byte[]) request.getAttribute(BufferingHandler.BODY);
+                    return api.getValue()
+                            .answer(method, path.substring(api.getKey().length()), body);
+                }
+            }
+            String known = routes.keySet().stream().map(each -> ", " + each).collect(Collectors.joining());
+            return new Answer(
+                    method.equals("GET") ? 404 : 405,
+                    TEXT,
+                    "there are /metrics, /health/live, /health/ready" + known + "\n");
+        } catch (RuntimeException | IOException e) {
+            return failed(path, e);
+        }
+    }
+
+    private static Answer failed(String path, Throwable failure) {
+        LOG.error("{} failed", path, failure);
+        return new Answer(500, TEXT, failure + "\n");
+    }
+
+    private Answer answer(Route route, Request request) throws JsonProcessingException {
+        if (isFromWebPage(request.getHeaders())) {
+            return new Answer(
+                    403, TEXT, "requests of web pages are refused: expected no Origin, and no foreign Host\n");
+        }
+        try {
+            String query = request.getHttpURI().getQuery();
+            Object answer = route.answer(new Route.Request(
+                    query == null || query.isEmpty() ? Map.of() : parameters(query),
+                    request.getHeaders().get("Authorization"),
+                    ((InetSocketAddress) request.getConnectionMetaData().getRemoteSocketAddress())
+                            .getAddress()
+                            .getHostAddress()));
+            return answer == null
+                    ? new Answer(204, TEXT, "")
+                    : new Answer(200, JSON, MAPPER.writeValueAsString(answer) + "\n");
+        } catch (HttpStatusException e) {
+            return new Answer(e.status(), TEXT, e.getMessage() + "\n");
+        } catch (IllegalArgumentException e) {
+            return new Answer(400, TEXT, e.getMessage() + "\n");
+        } catch (TimeoutException e) {
+            return new Answer(503, TEXT, e.getMessage() + "\n");
+        }
+    }
+
+    /** Browsers send Origin with all but GET and HEAD. A domain name that leads to loopback is DNS rebinding. */
+    private boolean isFromWebPage(HttpFields headers) {
+        String host = headers.get("Host");
+        return headers.contains("Origin")
+                || (isLoopback
+                        && host != null
+                        && !LOCAL_OR_LITERAL.matcher(host).matches());
+    }
+
+    private static Map<String, String> parameters(String query) {
+        Map<String, String> parameters = new HashMap<>();
+        for (String parameter : query.split("&", -1)) {
+            String[] parts = parameter.split("=", 2);
+            if (parts.length < 2
+                    || parameters.put(parts[0], URLDecoder.decode(parts[1], StandardCharsets.UTF_8)) != null) {
+                throw new IllegalArgumentException("expected one value for '" + parts[0] + "'");
+            }
+        }
+        return parameters;
+    }
+
+    private static Answer json(String kind, List<Health> components) {
+        boolean healthy = components.stream().allMatch(Health::isHealthy);
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        body.put(kind, healthy);
+        ArrayNode list = body.putArray("components");
+        for (Health component : components) {
+            ObjectNode entry = list.addObject();
+            entry.put("component", component.component());
+            entry.put("state", component.state().toString());
+            ArrayNode reasons = entry.putArray("reasons");
+            component.reasons().forEach(reasons::add);
+        }
+        return new Answer(healthy ? 200 : 503, JSON, body + "\n");
+    }
+}

@@ -1,0 +1,165 @@
+package io.hereabouts.runtime.session;
+
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.Will;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.WillBytes;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the sessions of an edge that is being removed and that no other edge has adopted: publishes their wills, then
+ * deletes their records. If the process is killed in between, the wills are published once more, under the same
+ * {@code publication-id}. For one thread.
+ */
+public final class OrphanedSessionCleanup {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanedSessionCleanup.class);
+
+    private final TopicCatalogue topics;
+    private final KafkaProducer<byte[], byte[]> producer;
+    private final InstantSource clock;
+
+    /** @param topics at the generation that publications go to */
+    public OrphanedSessionCleanup(TopicCatalogue topics, KafkaProducer<byte[], byte[]> producer, InstantSource clock) {
+
+        this.topics = topics;
+        this.producer = producer;
+        this.clock = clock;
+    }
+
+    /**
+     * Ends the sessions that the edge owns.
+     *
+     * @param sessions as Kafka has them now
+     * @return how many wills were published
+     * @throws KafkaException if a write fails
+     */
+    public int cleanUp(EdgeId edge, SessionRegistry sessions) throws InterruptedException {
+        List<Will> wills = new ArrayList<>();
+        List<ProducerRecord<byte[], byte[]>> tombstones = new ArrayList<>();
+        for (String client : sessions.clients()) {
+            if (sessions.owner(client)
+                    .filter(owner -> owner.edge().equals(edge.value()))
+                    .isPresent()) {
+                sessions.session(client, "")
+                        .ifPresent(session -> wills.addAll(session.parts(SessionKey.WILL_PREFIX, Will.class)));
+                sessions.records(client).stream()
+                        .flatMap(claim -> claim.keys().stream())
+                        .forEach(key -> tombstones.add(new ProducerRecord<>(topics.sessions(), 0, key.bytes(), null)));
+            }
+        }
+        int published = publish(wills, edge);
+        write(tombstones);
+        return published;
+    }
+
+    private int publish(List<Will> wills, EdgeId edge) throws InterruptedException {
+        List<PublishedWill> publications = new ArrayList<>();
+        for (Will will : wills) {
+            try {
+                publications.add(published(will));
+            } catch (UndecodableException e) {
+                LOG.warn("Discarding an undecodable will of edge {}: {}", edge, e.getMessage());
+            }
+        }
+        List<RecordMetadata> written =
+                write(publications.stream().map(PublishedWill::record).toList());
+        List<ProducerRecord<byte[], byte[]>> retained = new ArrayList<>();
+        for (int i = 0; i < written.size(); i++) {
+            if (publications.get(i).isRetained()) {
+                retained.add(retained(publications.get(i), offset(written.get(i))));
+            }
+        }
+        write(retained);
+        if (!publications.isEmpty()) {
+            LOG.info("Published {} wills of orphaned sessions of edge {}", publications.size(), edge);
+        }
+        return publications.size();
+    }
+
+    /** A will as it is in {@code publications}. */
+    private record PublishedWill(Publication publication, ProducerRecord<byte[], byte[]> record) {
+
+        boolean isRetained() {
+            return publication.getRetain();
+        }
+
+        /** What is retained of it: nothing if its payload is empty. */
+        byte @Nullable [] retainedValue() {
+            return publication.getPayload().hasRemaining() ? record.value() : null;
+        }
+    }
+
+    private PublishedWill published(Will will) throws UndecodableException {
+        Publication publication = WillBytes.publishedAt(will, clock.millis());
+        byte[] key = will.getKey().getBytes(StandardCharsets.UTF_8);
+        return new PublishedWill(
+                publication,
+                new ProducerRecord<>(
+                        topics.publications(),
+                        Partitions.partitionOf(key, topics.partitions()),
+                        key,
+                        Framing.encode(publication)));
+    }
+
+    /** The offset of a publication, which decides which one is retained. */
+    private static long offset(RecordMetadata written) {
+        if (!written.hasOffset()) {
+            throw new KafkaException("Kafka acknowledged a will without an offset");
+        }
+        return written.offset();
+    }
+
+    /** The record of what the will leaves retained, as an edge would write it. */
+    private ProducerRecord<byte[], byte[]> retained(PublishedWill will, long offset) {
+
+        byte[] key = new RetainedKey(
+                        will.publication().getTopic(), new String(will.record().key(), StandardCharsets.UTF_8))
+                .bytes();
+        int partitions = producer.partitionsFor(topics.retained()).size();
+        return new ProducerRecord<>(
+                topics.retained(),
+                Partitions.partitionOf(key, partitions),
+                null,
+                key,
+                will.retainedValue(),
+                new SourcePosition(topics.generation().number(), offset).headers());
+    }
+
+    /** Returns when Kafka has all of them. */
+    private List<RecordMetadata> write(List<ProducerRecord<byte[], byte[]>> records) throws InterruptedException {
+        List<Future<RecordMetadata>> sent = new ArrayList<>();
+        for (ProducerRecord<byte[], byte[]> record : records) {
+            sent.add(producer.send(record));
+        }
+        List<RecordMetadata> written = new ArrayList<>();
+        for (Future<RecordMetadata> one : sent) {
+            try {
+                written.add(one.get());
+            } catch (ExecutionException e) {
+                throw new KafkaException(
+                        "Failed to write the cleanup of orphaned sessions to Kafka: " + e.getCause(), e);
+            }
+        }
+        return written;
+    }
+}

@@ -1,0 +1,201 @@
+package io.hereabouts.runtime.session;
+
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.avro.EdgeCheckpoint;
+import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.UploadWatermark;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds what the Kafka topic {@code sessions} says, read record by record: the claims of client ids, the sessions
+ * stored under them, and the checkpoints of edges. The topic has one partition, so all readers see claims in one order
+ * and agree on the owner of each session (docs/design/sessions.md). For one thread.
+ */
+public final class SessionRegistry {
+
+    /**
+     * The last checkpoint of an edge.
+     *
+     * @param appendedAt milliseconds of Kafka's clock
+     */
+    public record Checkpoint(EdgeCheckpoint value, long appendedAt) {}
+
+    private record Upload(long sequence, long appendedAt) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionRegistry.class);
+
+    private final Map<String, List<StoredClaim>> byClient = new HashMap<>();
+    private final Map<String, Checkpoint> checkpoints = new HashMap<>();
+    private final Map<SessionKey, Upload> uploads = new ConcurrentHashMap<>();
+
+    /**
+     * Reads the topic once, and keeps all checkpoints and the sessions of some clients.
+     *
+     * @throws org.apache.kafka.common.KafkaException if Kafka does not answer
+     */
+    public static SessionRegistry read(KafkaConnection kafka, TopicCatalogue topics, Predicate<String> clients) {
+        SessionRegistry registry = new SessionRegistry();
+        TopicReader.readAll(kafka, topics.sessions(), record -> registry.apply(record)
+                .filter(key -> !clients.test(key.client()))
+                .ifPresent(key -> registry.byClient.remove(key.client())));
+        return registry;
+    }
+
+    /** Applies the next record, and returns its key; empty for an upload, and if it cannot be read, which is logged. */
+    public Optional<SessionKey> apply(ConsumerRecord<byte[], byte[]> record) {
+        try {
+            SessionKey key = SessionKey.parse(record.key());
+            if (key.isUpload()) {
+                applyUpload(key, record);
+                return Optional.empty();
+            }
+            if (!key.isCheckpoint()) {
+                apply(key, record.value());
+            } else if (record.value() == null) {
+                checkpoints.remove(key.claim());
+            } else {
+                EdgeCheckpoint value = Framing.decode(record.value(), EdgeCheckpoint.class);
+                checkpoints.put(key.claim(), new Checkpoint(value, record.timestamp()));
+            }
+            return Optional.of(key);
+        } catch (UndecodableException e) {
+            LOG.warn("Skipping the record of {} at offset {}: {}", record.topic(), record.offset(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private void apply(SessionKey key, byte @Nullable [] value) throws UndecodableException {
+        List<StoredClaim> claims = new ArrayList<>(records(key.client()));
+        StoredClaim claim = find(key.client(), key.claim()).orElseGet(() -> {
+            claims.add(new StoredClaim(key.client(), key.claim()));
+            return claims.get(claims.size() - 1);
+        });
+        claim.apply(key.part(), value);
+        claims.removeIf(StoredClaim::isEmpty);
+        if (claims.isEmpty()) {
+            byClient.remove(key.client());
+        } else {
+            byClient.put(key.client(), List.copyOf(claims));
+        }
+    }
+
+    private void applyUpload(SessionKey key, ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
+        if (record.value() == null) {
+            uploads.remove(key);
+        } else {
+            long sequence =
+                    Framing.decode(record.value(), UploadWatermark.class).getSequence();
+            uploads.put(key, new Upload(Math.max(sequence, uploaded(key)), record.timestamp()));
+        }
+    }
+
+    /** The watermark under a {@linkplain SessionKey#upload key}; 0 if there is none. For any thread. */
+    public long uploaded(SessionKey key) {
+        Upload upload = uploads.get(key);
+        return upload == null ? 0 : upload.sequence;
+    }
+
+    /** When each watermark was last written, in milliseconds since 1970. For any thread. */
+    public Stream<Map.Entry<SessionKey, Long>> uploadTimes() {
+        return uploads.entrySet().stream().map(each -> Map.entry(each.getKey(), each.getValue().appendedAt));
+    }
+
+    /** The client ids that have records; a view. */
+    public Set<String> clients() {
+        return Collections.unmodifiableSet(byClient.keySet());
+    }
+
+    /** All that is stored for a client, oldest first, including void claims and orphans. */
+    public List<StoredClaim> records(String client) {
+        return byClient.getOrDefault(client, List.of());
+    }
+
+    /** One of the client's {@link #records}. */
+    public Optional<StoredClaim> find(String client, String id) {
+        return records(client).stream().filter(claim -> claim.id().equals(id)).findFirst();
+    }
+
+    /**
+     * The valid claims of a client, oldest first. A claim is void if the one before it is of another user, or if it
+     * adopts a session that has been claimed meanwhile.
+     */
+    public List<StoredClaim> claims(String client) {
+        List<StoredClaim> valid = new ArrayList<>(2);
+        for (StoredClaim next : records(client)) {
+            if (!next.isOrphan() && (valid.isEmpty() || maySucceed(valid.get(valid.size() - 1), next.claim()))) {
+                valid.add(next);
+            }
+        }
+        return valid;
+    }
+
+    private static boolean maySucceed(StoredClaim before, SessionClaim next) {
+        return next.getAdopts() == null
+                ? !areDifferentUsers(before.claim().getUser(), next.getUser())
+                : next.getAdopts().equals(before.id());
+    }
+
+    /** Whether one user must not take a client id from the other; null stands for anybody. */
+    public static boolean areDifferentUsers(@Nullable String one, @Nullable String other) {
+        return one != null && other != null && !one.equals(other);
+    }
+
+    /** The last valid claim of a client. */
+    public Optional<StoredClaim> owner(String client) {
+        List<StoredClaim> claims = claims(client);
+        return claims.isEmpty() ? Optional.empty() : Optional.of(claims.get(claims.size() - 1));
+    }
+
+    /**
+     * The claim under which the client's session is stored: the last with a cursor, unless a clean start follows it.
+     *
+     * @param before only valid claims before the one with this id count; all if there is no such claim
+     */
+    public Optional<StoredClaim> session(String client, String before) {
+        StoredClaim found = null;
+        for (StoredClaim claim : claims(client)) {
+            if (claim.id().equals(before)) {
+                break;
+            }
+            if (claim.hasCursor() || claim.claim().getCleanStart()) {
+                found = claim.hasCursor() ? claim : null;
+            }
+        }
+        return Optional.ofNullable(found);
+    }
+
+    /** The last checkpoint of each edge, by its id; a view. */
+    public Map<String, Checkpoint> checkpoints() {
+        return Collections.unmodifiableMap(checkpoints);
+    }
+
+    /**
+     * The lowest offset of a Kafka topic that any cursor {@linkplain StoredClaim#needs needs}. Linear in the sessions.
+     */
+    public OptionalLong lowestNeeded(String kafkaTopic) {
+        return byClient.values().stream()
+                .flatMap(List::stream)
+                .filter(claim -> claim.needs().containsKey(kafkaTopic))
+                .mapToLong(claim -> claim.needs().getOrDefault(kafkaTopic, 0L))
+                .min();
+    }
+}

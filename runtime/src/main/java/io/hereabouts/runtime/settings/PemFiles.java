@@ -1,0 +1,110 @@
+package io.hereabouts.runtime.settings;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * Loads PEM files for TLS clients. Each method is given the option or setting that names a file, and throws an
+ * {@link IllegalArgumentException} that begins with it. No state.
+ */
+public final class PemFiles {
+    private static final Pattern KEY =
+            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
+
+    /** Of key stores that exist in memory only. */
+    private static final char[] NO_PASSWORD = {};
+
+    private interface Loader<T> {
+        T load() throws IOException, GeneralSecurityException;
+    }
+
+    private PemFiles() {}
+
+    /** The certificates in the file. */
+    public static KeyStore authorities(String name, Path file) {
+        return load(name + " " + file, () -> {
+            KeyStore store = emptyStore();
+            for (Certificate authority : certificates(file)) {
+                store.setCertificateEntry("authority-" + store.size(), authority);
+            }
+            return store;
+        });
+    }
+
+    /** Trust in what these certificates vouch for, and in nothing else. */
+    public static TrustManagerFactory trust(String name, Path file) {
+        KeyStore authorities = authorities(name, file);
+        return load(name + " " + file, () -> {
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(authorities);
+            return trust;
+        });
+    }
+
+    /** @param chain the client's certificate first */
+    public static KeyManagerFactory identity(String chainName, Path chain, String keyName, Path key) {
+        String both = chainName + " " + chain + " " + keyName + " " + key;
+        Matcher pem = KEY.matcher(load(both, () -> Files.readString(key)));
+        if (!pem.find()) {
+            throw new IllegalArgumentException(keyName + " " + key
+                    + ": has no 'BEGIN PRIVATE KEY'; make one that has with" + " 'openssl pkcs8 -topk8 -nocrypt'");
+        }
+        return load(both, () -> {
+            Certificate[] certificates = certificates(chain);
+            PrivateKey secret = KeyFactory.getInstance(
+                            certificates[0].getPublicKey().getAlgorithm())
+                    .generatePrivate(
+                            new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
+            KeyStore store = emptyStore();
+            store.setKeyEntry("client", secret, NO_PASSWORD, certificates);
+            KeyManagerFactory identity = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            identity.init(store, NO_PASSWORD);
+            return identity;
+        });
+    }
+
+    private static <T> T load(String what, Loader<T> loader) {
+        try {
+            return loader.load();
+        } catch (IOException e) {
+            String why = e instanceof NoSuchFileException
+                    ? "no such file"
+                    : e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+            throw new IllegalArgumentException(what + ": cannot be read: " + why, e);
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IllegalArgumentException(what + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static Certificate[] certificates(Path file) throws IOException, GeneralSecurityException {
+        Certificate[] found = CertificateFactory.getInstance("X.509")
+                .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)))
+                .toArray(Certificate[]::new);
+        if (found.length == 0) {
+            throw new GeneralSecurityException("has no certificate");
+        }
+        return found;
+    }
+
+    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, NO_PASSWORD);
+        return store;
+    }
+}

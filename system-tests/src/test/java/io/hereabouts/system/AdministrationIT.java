@@ -1,0 +1,340 @@
+package io.hereabouts.system;
+
+import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.password4j.BcryptFunction;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.security.HttpAuthenticator;
+import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.launcher.Wiring;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.ops.OpsAddress;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Http;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console's operations API, on two edges with a security file. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class AdministrationIT {
+
+    private static final String AREA = """
+            {"stages": [{"references": ["zone/1"], "moving": true}]}""";
+
+    private final Started started = new Started();
+    private final HttpClient http = HttpClient.newHttpClient();
+    private int first;
+    private int second;
+    private int firstHttp;
+    private int secondHttp;
+    private int console;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        Path security = Files.writeString(
+                directory.resolve("security.yaml"),
+                """
+                users:
+                  root: {password: '%1$s', roles: [device, operator]}
+                  ann: {password: '%1$s', roles: [device]}
+                  eve: {password: '%1$s', roles: [confined]}
+                  map: {password: '%1$s', roles: [confined, surveyor]}
+                neighborhoods:
+                  area: %2$s
+                roles:
+                  confined: {subscribe: [{topics: 'cars/#', within: {neighborhoods: [area]}, geofences: true}]}
+                  surveyor: {permissions: [read-world, write-world]}
+                  operator: {permissions: [administer]}
+                  device: {relays: true, publish: [{topics: '#', about: anything}], subscribe: [{topics: '#'}]}
+                """
+                        .formatted(BcryptFunction.getInstance(4).hash("secret").getResult(), AREA));
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "data",
+                directory.resolve("a").toString(),
+                "edge.id",
+                "a",
+                "kafka.port",
+                "0",
+                "mqtt.port",
+                "0",
+                "console.port",
+                "0",
+                "topics.partitions",
+                "2",
+                "security.file",
+                security.toString()));
+        EmbeddedStack stack = started.add(
+                EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry()));
+        OpsEndpoint ofStack = endpoint();
+        stack.serve(ofStack);
+        firstHttp = ofStack.port();
+        settings.putAll(
+                Map.of("data", directory.resolve("b").toString(), "kafka.bootstrap-servers", stack.kafkaServers()));
+        OpsEndpoint endpoint = endpoint();
+        Edge edge = started.add(Edge.launch(
+                Wiring.of(Settings.load(Optional.empty(), settings, Map.of())).edge(EdgeId.of("b")),
+                endpoint.metrics()));
+        edge.serve(endpoint);
+        first = stack.mqttPort();
+        second = edge.port();
+        secondHttp = endpoint.port();
+        console = stack.startConsole(new SimpleMeterRegistry()).port();
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(
+                        () -> assertThat(get("edges").findValuesAsText("state")).containsExactly("ready", "ready"));
+        as("map")
+                .expect(
+                        200,
+                        "PUT",
+                        "entities/zone%2F1",
+                        "{'type':'Feature','categories':['zone'],'geometry':{'type':'Polygon',"
+                                + "'coordinates':[[[0,0],[0.01,0],[0.01,0.01],[0,0.01],[0,0]]]}}");
+    }
+
+    @AfterAll
+    void stop() {
+        started.close();
+    }
+
+    @Test
+    void shouldSearchAndPageAcrossEdges() throws Exception {
+        for (int i = 0; i < 4; i++) {
+            client(i < 2 ? first : second, "bus/" + i, "ann")
+                    .connect()
+                    .subscribe("bus", AT_LEAST_ONCE, "content-filter", "payload > " + i);
+        }
+        client(second, "$field/ferry", "ann").connect();
+
+        JsonNode page = get("clients?q=BUS&offset=1&limit=2");
+        assertThat(page.path("total").asInt()).isEqualTo(4);
+        assertThat(page.findValuesAsText("id")).containsExactly("bus/1", "bus/2");
+        assertThat(get("clients/bus%2F3").path("edge").asText()).isEqualTo("b");
+        assertThat(get("subscriptions?client=bus/3").findValuesAsText("content-filter"))
+                .containsExactly("payload > 3");
+        assertThat(get("subscriptions").findValuesAsText("client")).containsSubsequence("bus/0", "bus/3");
+        assertThat(get("edges").at("/fieldEdges/0/id").asText()).isEqualTo("ferry");
+        assertThat(get("routers").at("/routers/0/partitions").asInt()).isEqualTo(2);
+        assertThat(status(console, "GET /api/clients?limit=-1", "root")).isEqualTo(400);
+        assertThat(new Http(secondHttp).metrics())
+                .containsKeys("hereabouts_edge_connections{edge=\"b\"}", "hereabouts_edge_sessions{edge=\"b\"}");
+    }
+
+    @Test
+    void shouldServeTheSchemaRegistryWithoutCredentials() throws Exception {
+        assertThat(new Http(firstHttp).get("/registry/subjects").body())
+                .contains("hereabouts.publications-value", "hereabouts.deliveries.b-value");
+    }
+
+    @Test
+    void shouldKeepTheSessionOfADisconnectedClientUntilItIsEnded() throws Exception {
+        MqttTestClient tram = client(second, "tram", "ann").startSession(600);
+        tram.subscribe("tram", AT_LEAST_ONCE);
+
+        assertThat(status(console, "POST /api/clients/tram/disconnect", "root")).isEqualTo(204);
+        assertThat(tram.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
+        await().until(() -> !get("clients/tram").path("connected").asBoolean());
+        client(first, "depot", "ann").connect().publish("tram", AT_LEAST_ONCE, "x", "entity", "e/1");
+        await().until(() -> get("clients/tram").path("queued").asInt() == 1);
+
+        assertThat(status(console, "DELETE /api/clients/tram", "root")).isEqualTo(204);
+        assertThat(status(console, "GET /api/clients/tram", "root")).isEqualTo(404);
+        MqttTestClient again = client(first, "tram", "ann");
+        assertThat(again.resumeSession(600)).isFalse();
+
+        assertThat(status(console, "DELETE /api/clients/tram", "root")).isEqualTo(204);
+        assertThat(again.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
+        assertThat(client(first, "tram", "ann").resumeSession(600)).isFalse();
+    }
+
+    @Test
+    void shouldNeedThePermissionAtTheEdgeToo() throws Exception {
+        client(second, "boss", "root").connect();
+        for (String request : List.of(
+                "GET /edge",
+                "GET /clients",
+                "GET /clients?id=boss",
+                "GET /clients?id=none",
+                "GET /subscriptions",
+                "GET /subscriptions?client=boss",
+                "POST /clients/disconnect?id=boss",
+                "DELETE /clients?id=boss")) {
+            assertThat(status(secondHttp, request, "")).as(request).isEqualTo(401);
+            assertThat(status(secondHttp, request, "ann")).as(request).isEqualTo(403);
+        }
+        assertThat(status(secondHttp, "GET /clients", "mallory")).isEqualTo(401);
+        assertThat(status(secondHttp, "DELETE /clients?id=boss&edge=a", "root")).isEqualTo(421);
+        assertThat(status(console, "GET /api/routers", "ann")).isEqualTo(403);
+        assertThat(get("clients/boss").path("connected").asBoolean()).isTrue();
+    }
+
+    @Test
+    void shouldExplainOnlyTheirOwnClientsToOtherUsers() throws Exception {
+        client(second, "own", "ann").connect().subscribe("t", AT_LEAST_ONCE, "content-filter", "payload > 2");
+        client(second, "foreign", "root").connect();
+
+        await().untilAsserted(() -> assertThat(explain(200, "own").toString()).contains("payload > 2 is false"));
+        explain(403, "foreign");
+    }
+
+    @Test
+    void shouldRevealNeitherLastFixesNorTheWorldByInventedLocations() throws Exception {
+        for (String user : List.of("eve", "map")) {
+            client(first, user, user)
+                    .connect()
+                    .subscribe(
+                            "cars/#",
+                            AT_LEAST_ONCE,
+                            "neighborhood",
+                            AREA,
+                            "neighborhood-id",
+                            "area",
+                            "detect",
+                            "cross");
+        }
+        client(first, "car", "ann")
+                .connect()
+                .publish("cars/1", AT_LEAST_ONCE, "x", "entity", "car/1", "location", "POINT (-0.04 0.005)");
+        String beyond = "0.05+0.005";
+        String beside = "-0.05+0.005";
+        String inside = "0.005+0.005";
+
+        await().untilAsserted(() -> assertThat(probe("root", "eve", beyond)).contains("causes the event cross"));
+        assertThat(probe("map", "map", beyond)).isEqualTo(probe("map", "map", beside));
+        assertThat(probe("map", "map", inside)).contains("is inside");
+        assertThat(probe("eve", "eve", beyond))
+                .isEqualTo(probe("eve", "eve", beside))
+                .isEqualTo(probe("eve", "eve", inside));
+    }
+
+    @Test
+    void shouldRefuseEventsThatTestFixesOutsideTheGrantedArea() {
+        MqttTestClient spy = client(first, "spy", "eve").connect();
+
+        Map.of("hysteresis", "4000", "content-filter", "payload.lon > 0.04")
+                .forEach((name, value) -> assertThatThrownBy(() -> spy.subscribe(
+                                "cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "detect", "exit", name, value))
+                        .satisfies(refusal -> assertThat(Ack.of(refusal).code()).isEqualTo(0x87)));
+        spy.subscribe("cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "detect", "exit", "geofence", "CIRCLE (0 0, 99)");
+    }
+
+    @Test
+    void shouldExplainMembershipOnlyToThoseWhoMayReadTheWorld() throws Exception {
+        client(first, "surveying", "ann")
+                .connect()
+                .subscribe(
+                        "t",
+                        AT_LEAST_ONCE,
+                        "neighborhood",
+                        "{\"stages\": [{\"references\": [\"zone/1\"], \"categories\": [\"zone\"]}]}");
+        String question = "{'client':'surveying','topic':'t','entity':'zone/1'}";
+
+        assertThat(as("root").expect(200, "POST", "explain", question).toString())
+                .contains("in the neighborhood");
+        assertThat(as("ann").expect(200, "POST", "explain", question).toString())
+                .contains("read-world")
+                .doesNotContain("in the neighborhood", "size", "offset", "no filter");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // the other tests log in from the same address
+    void shouldServeWhoIsLoggedInWhileOthersAtTheAddressFailToLogIn() throws Exception {
+        String cookie = as("root")
+                .send("POST", "session", "{'user':'root','password':'secret'}")
+                .headers()
+                .firstValue("Set-Cookie")
+                .orElseThrow()
+                .split(";", 2)[0];
+        ApiClient browser = new ApiClient(URI.create("http://127.0.0.1:" + console), "Cookie", cookie);
+        ApiClient script = as("root");
+        for (int i = 0; i < 5; i++) {
+            failUntilLimited(console, "GET /api/edges");
+            browser.expect(200, "GET", "edges", "");
+            script.expect(200, "GET", "edges", "");
+            failUntilLimited(secondHttp, "GET /edge");
+            browser.expect(200, "GET", "edges", "");
+        }
+        browser.expect(204, "POST", "publish", "{'topic':'t'}");
+    }
+
+    private void failUntilLimited(int port, String request) {
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> status(port, request, "mallory") == 429);
+    }
+
+    /** The first edge's checks of a fix of the car, without the location that was asked for. */
+    private String probe(String user, String client, String lonLat) throws Exception {
+        URI url = URI.create("http://127.0.0.1:%s/clients?id=%s&topic=cars/1&entity=car/1&location=POINT+(%s)"
+                .formatted(firstHttp, client, lonLat));
+        String answer = http.send(
+                        HttpRequest.newBuilder(url)
+                                .header("Authorization", HttpAuthenticator.basic(user, "secret"))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body();
+        return answer.substring(answer.indexOf("checks")).replaceAll("POINT \\(.*?\\)", "");
+    }
+
+    private JsonNode explain(int status, String client) throws Exception {
+        String question = "{'client':'%s','topic':'t','entity':'e/1','payload':'1'}".formatted(client);
+        return as("ann").expect(status, "POST", "explain", question);
+    }
+
+    private OpsEndpoint endpoint() throws IOException {
+        return started.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of())));
+    }
+
+    private MqttTestClient client(int port, String id, String user) {
+        return started.add(
+                MqttTestClient.builder(port, id).credentials(user, "secret").build());
+    }
+
+    private JsonNode get(String path) throws Exception {
+        return as("root").expect(200, "GET", path, "");
+    }
+
+    private ApiClient as(String user) throws IOException {
+        URI url = URI.create("http://127.0.0.1:" + console);
+        return new ApiClient(url, "Authorization", HttpAuthenticator.basic(user, "secret"));
+    }
+
+    private int status(int port, String line, String user) throws Exception {
+        String[] parts = line.split(" ", 2);
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + parts[1]))
+                .method(parts[0], HttpRequest.BodyPublishers.noBody());
+        if (!user.isEmpty()) {
+            request.header("Authorization", HttpAuthenticator.basic(user, "secret"));
+        }
+        return http.send(request.build(), HttpResponse.BodyHandlers.discarding())
+                .statusCode();
+    }
+}

@@ -1,0 +1,177 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.awt.image.BufferedImage;
+import java.io.ByteArrayInputStream;
+import java.io.File;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.logging.Level;
+import java.util.stream.Stream;
+import javax.imageio.ImageIO;
+import org.awaitility.core.ThrowingRunnable;
+import org.openqa.selenium.By;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.Point;
+import org.openqa.selenium.Rectangle;
+import org.openqa.selenium.WebDriverException;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+
+/** Headless Chromium on the console's page. The map is centred on 0° 0°, and places are degrees near there. */
+final class Browser implements AutoCloseable {
+
+    private static final int ZOOM = 14;
+    private static final double PIXELS_PER_DEGREE = (256 << ZOOM) / 360.0;
+
+    private final ChromeDriver driver;
+
+    Browser() {
+        ChromeOptions options = new ChromeOptions()
+                .setBinary(onPath("chromium", "chromium-browser", "google-chrome"))
+                .addArguments(
+                        "--headless",
+                        "--disable-gpu",
+                        "--disable-quic",
+                        "--disable-component-update",
+                        "--force-color-profile=srgb",
+                        "--window-size=1440,1100");
+        if (System.getProperty("user.name").equals("root")) {
+            options.addArguments("--no-sandbox");
+        }
+        driver = new ChromeDriver(
+                new ChromeDriverService.Builder()
+                        .usingDriverExecutable(onPath("chromedriver"))
+                        .build(),
+                options);
+        driver.executeCdpCommand(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", "light"))));
+    }
+
+    private static File onPath(String... names) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                .flatMap(directory -> Stream.of(names).map(name -> new File(directory, name)))
+                .filter(File::canExecute)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(names[0] + " is not on the PATH: install it"));
+    }
+
+    /** Loads the page anew, without a login. */
+    void open(URI console) {
+        driver.get("about:blank");
+        driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
+        driver.get(console + "#map=" + ZOOM + "_0_0");
+    }
+
+    /** Follows a link. If it differs from the current URL only in its fragment, the page is not loaded anew. */
+    void follow(String link) {
+        driver.get(link);
+    }
+
+    /** Reloads the page when its URL has the text. */
+    void reloadWith(String text) {
+        eventually(() -> assertThat(driver.getCurrentUrl()).contains(text));
+        driver.navigate().refresh();
+    }
+
+    /** Clicks the button, label, option or summary within that element whose text begins so. */
+    void press(String within, String text) {
+        eventually(() -> find(within)
+                .findElement(By.xpath(
+                        ".//*[self::button or self::label or self::option or self::summary][starts-with(normalize-space(), '"
+                                + text + "')]"))
+                .click());
+    }
+
+    /** Replaces what a field has. */
+    void type(String selector, CharSequence... keys) {
+        eventually(() -> {
+            find(selector).clear();
+            find(selector).sendKeys(keys);
+        });
+    }
+
+    /** Sends keys to whatever has the focus. */
+    void keys(CharSequence... keys) {
+        new Actions(driver).sendKeys(keys).perform();
+    }
+
+    void point(double lon, double lat) {
+        Point at = pixel(lon, lat);
+        // OpenLayers ignores the first move after a click
+        new Actions(driver)
+                .moveToLocation(at.x - 1, at.y)
+                .moveToLocation(at.x, at.y)
+                .perform();
+    }
+
+    void click(double lon, double lat) {
+        point(lon, lat);
+        new Actions(driver).click().perform();
+    }
+
+    void sees(String selector, String... texts) {
+        eventually(() -> assertThat(text(selector)).contains(texts));
+    }
+
+    /** Waits until the screen has this colour at a place. */
+    void sees(double lon, double lat, String rgb) {
+        eventually(() -> {
+            Point at = pixel(lon, lat);
+            BufferedImage screen = ImageIO.read(new ByteArrayInputStream(driver.getScreenshotAs(OutputType.BYTES)));
+            assertThat("#%06x".formatted(screen.getRGB(at.x, at.y) & 0xFFFFFF)).isEqualTo(rgb);
+        });
+    }
+
+    String text(String selector) {
+        return find(selector).getText();
+    }
+
+    WebElement find(String selector) {
+        return driver.findElement(By.cssSelector(selector));
+    }
+
+    /** The URLs of all that the page has loaded. */
+    List<String> requests() {
+        return List.of(String.valueOf(driver.executeScript(
+                        "return performance.getEntriesByType('resource').map(each => each.name).join(' ')"))
+                .split(" ", -1));
+    }
+
+    /** Takes the errors from the browser's console. */
+    List<String> errors() {
+        return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
+                .filter(entry -> entry.getLevel().equals(Level.SEVERE))
+                .map(LogEntry::getMessage)
+                .toList();
+    }
+
+    private Point pixel(double lon, double lat) {
+        Rectangle map = find("#map").getRect();
+        return new Point((int) (map.x + map.width / 2.0 + lon * PIXELS_PER_DEGREE), (int)
+                (map.y + map.height / 2.0 - lat * PIXELS_PER_DEGREE));
+    }
+
+    private static void eventually(ThrowingRunnable step) {
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(45))
+                .ignoreExceptionsInstanceOf(WebDriverException.class)
+                .untilAsserted(step);
+    }
+
+    @Override
+    public void close() {
+        driver.quit();
+    }
+}

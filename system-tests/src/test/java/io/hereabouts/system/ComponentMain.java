@@ -1,0 +1,79 @@
+package io.hereabouts.system;
+
+import io.hereabouts.launcher.Component;
+import io.hereabouts.launcher.StartException;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.ParentProcess;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** A router, resolver or edge as a child process. Its endpoints are {@code http} and, for an edge, {@code mqtt}. */
+final class ComponentMain {
+
+    private ComponentMain() {}
+
+    /**
+     * Starts an edge on these Kafka topics.
+     *
+     * @param port 0 for any free one
+     */
+    static ChildProcess edge(KafkaConnection kafka, TopicCatalogue topics, String id, int port, Path data) {
+        return start(
+                "edge",
+                Map.of(
+                        "kafka.bootstrap-servers",
+                        kafka.bootstrapServers(),
+                        "topics.prefix",
+                        topics.prefix(),
+                        "topics.partitions",
+                        String.valueOf(topics.partitions()),
+                        "mqtt.port",
+                        String.valueOf(port),
+                        "edge.id",
+                        id,
+                        "data",
+                        data.toString()));
+    }
+
+    /** Starts a component with these settings; its HTTP port is any free one if they name none. */
+    static ChildProcess start(String component, Map<String, String> settings) {
+        return jvm(component, settings).start();
+    }
+
+    /** What {@link #start} starts. */
+    static Jvm jvm(String component, Map<String, String> settings) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.putIfAbsent("http.port", "0");
+        return Jvm.of(component, ComponentMain.class)
+                .small(256)
+                .arguments(component)
+                .settings(all);
+    }
+
+    public static void main(String[] args) throws Exception {
+        StackSettings settings = Settings.load(
+                Optional.empty(), ParentProcess.parseSettings(List.of(args).subList(1, args.length)), System.getenv());
+        try {
+            Component component = Component.start(
+                    Component.Kind.valueOf(args[0].toUpperCase(Locale.ROOT)), settings, System.err::println);
+            Runtime.getRuntime().addShutdownHook(new Thread(component::close));
+            Map<String, Integer> ports = new HashMap<>(Map.of("http", component.httpPort()));
+            component.mqttPort().ifPresent(port -> ports.put("mqtt", port));
+            ParentProcess.reportReady(ports);
+            ParentProcess.reportFailure(component.end().toCompletableFuture().join());
+            component.close();
+        } catch (StartException e) {
+            ParentProcess.reportFailure(String.valueOf(e.getMessage()));
+        }
+        System.exit(1);
+    }
+}

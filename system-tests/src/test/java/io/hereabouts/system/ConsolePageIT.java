@@ -1,0 +1,282 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import io.hereabouts.bridge.security.PasswordHash;
+import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.ParentProcess;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** What a user does on the console's page. The world is a zone, a road through it, and a sensor near and far from that. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConsolePageIT {
+
+    private static final String MARKUP = "<img src=x onerror=alert(1)>";
+    private static final String BACKGROUND = "#f1f0ec";
+    private static final String ROAD = "#d3a762";
+    private static final String STAGE_0 = "#2563eb";
+    private static final String STAGE_1 = "#db2777";
+    private static final String LIVE = "#0f766e";
+    private static final String LOWEST = "#5b3fc4";
+
+    private final Started started = new Started();
+    private Browser browser;
+    private URI url;
+    private int port;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        Path security = Files.writeString(
+                directory.resolve("security.yaml"),
+                """
+                users:
+                  admin: {password: '%1$s', roles: [admin]}
+                  guest: {password: '%1$s', roles: [guest]}
+                roles:
+                  admin:
+                    permissions: [read-world, administer]
+                    publish: [{topics: '#', about: anything}]
+                    subscribe: [{topics: '#', geofences: true}]
+                  guest:
+                    subscribe: [{topics: 'public/#'}]
+                """
+                        .formatted(PasswordHash.of("secret")));
+        TestKafka kafka = started.add(TestKafka.shared());
+        StackSettings settings = Settings.load(
+                Optional.empty(),
+                ParentProcess.parseSettings(List.of(
+                        "data=" + directory,
+                        "kafka.bootstrap-servers=" + kafka.bootstrapServers(),
+                        "topics.prefix=" + kafka.prefix(),
+                        "security.file=" + security,
+                        "mqtt.port=0",
+                        "http.port=0",
+                        "console.port=0")),
+                Map.of());
+        List<PhysicalEntity> world = List.of(
+                entity("zone/1", "zone", "POLYGON ((-0.01 -0.01, 0.01 -0.01, 0.01 0.01, -0.01 0.01, -0.01 -0.01))"),
+                entity("road/1", "road/major", "LINESTRING (-0.025 -0.005, 0.025 -0.005)"),
+                entity("sensor/near", "sensor", "POINT (0.015 -0.0043)"),
+                entity("sensor/far", "sensor", "POINT (0.015 0.005)"),
+                entity(MARKUP, "sign", "POINT (0.015 0.015)"));
+        ProcessHealth health = EmbeddedStack.health();
+        OpsEndpoint endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
+        EmbeddedStack stack =
+                started.add(EmbeddedStack.launch(settings, endpoint.metrics(), world, health, line -> {}));
+        stack.serve(endpoint);
+        url = stack.startConsole(endpoint.metrics()).url();
+        port = stack.mqttPort();
+        browser = started.add(new Browser());
+    }
+
+    @AfterEach
+    void checkBrowser() {
+        assertThat(browser.errors()).isEmpty();
+        assertThat(browser.requests()).allMatch(request -> request.startsWith(url.toString()));
+    }
+
+    @AfterAll
+    void stop() {
+        started.close();
+    }
+
+    @Test
+    void shouldBuildTwoStagesByClickingAndShowWhatIsPublishedInThem() {
+        logIn("admin", "Build");
+        browser.sees(0.02, -0.005, ROAD);
+        browser.press("#form", "Add stage");
+        browser.click(0, 0.005);
+        browser.press("#stage-0", "road/major");
+        browser.sees(0.02, -0.005, STAGE_0);
+        browser.press("#form", "Add stage");
+        browser.press("#stage-1", "sensor");
+        browser.press("#stage-1", "dwithin");
+        browser.sees("#stage-1", "1 entity");
+        browser.reloadWith("dwithin");
+        browser.sees(0.015, -0.0043, STAGE_1);
+
+        browser.press("body", "Watch it live");
+        browser.sees("#live-status", "Subscribed");
+        publish("traffic", "{\"speed\": 11}", "entity", "sensor/far");
+        publish("traffic", "{\"speed\": 57}", "entity", "sensor/near");
+        browser.sees("#messages", "sensor/near", "57");
+        assertThat(browser.text("#messages")).doesNotContain("sensor/far");
+        browser.sees(0.015, -0.0043, LIVE);
+        browser.press("#field", "speed");
+        browser.sees(0.015, -0.0043, LOWEST);
+
+        browser.click(0.015, 0.005);
+        browser.press("#inspector", "Why not?");
+        browser.sees("#inspector .item:has(.bad)", "sensor/far");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldDrawAGeofenceAndShowAVehicleEnterIt() {
+        logIn("admin", "Build");
+        browser.press("#geofence", "Circle");
+        browser.click(0.01, -0.02);
+        browser.point(0.0157, -0.02);
+        browser.sees("#tool", "Radius 6", " m");
+        browser.click(0.0157, -0.02);
+        browser.press("#form", "enter");
+        browser.press("body", "Watch it live");
+        browser.sees("#live-status", "Subscribed");
+
+        browser.click(0.012, -0.02);
+        browser.type("#inspector [name=entity]", "bus/7", Keys.ENTER);
+        browser.sees("#events", "enter area", "bus/7");
+        browser.keys(Keys.ESCAPE);
+        browser.sees(0.012, -0.02, LIVE);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFollowTheJsonAndCopyACommandThatRuns() {
+        logIn("admin", "Build");
+        browser.type("#json", "{\"stages\": [{\"references\": [\"zone/9\"], \"categories\": [\"road\"]}]}");
+        browser.sees("#editor .wrong", "references");
+        browser.sees("#stage-0 .error:not(:empty)", "zone/9");
+        browser.type("#json", "{\"stages\": [{\"references\": [\"zone/1\"], \"categories\": [\"road\"]}]}");
+        browser.sees(0.02, -0.005, STAGE_0);
+        assertThat(browser.errors()).allMatch(error -> error.contains("api/resolve"));
+
+        browser.press("#client", "mosquitto_sub");
+        assertThat(Command.run(
+                                List.of("sh", "-c", browser.text("#snippet") + " -d -E"),
+                                Map.of("MQTT_PASSWORD", "secret"))
+                        .requireSuccess())
+                .contains("Subscribed (mid: 1): 1");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSwitchCategoriesAndInspectByKeyboard() {
+        logIn("admin", "World");
+        browser.sees(0.02, -0.005, ROAD);
+        browser.find("#map").sendKeys(Keys.ENTER);
+        browser.sees("#inspector h2", "zone/1");
+        browser.keys(Keys.ESCAPE);
+        browser.type("#search", Keys.TAB);
+        browser.keys(Keys.SPACE);
+        browser.sees(0.02, -0.005, BACKGROUND);
+        browser.keys(Keys.SPACE);
+        browser.sees(0.02, -0.005, ROAD);
+    }
+
+    @Test
+    void shouldShowMarkupAsText() {
+        logIn("admin", "World");
+        browser.type("#search", "img");
+        browser.press("#found", "<img");
+        browser.sees("#inspector", MARKUP, "note " + MARKUP);
+        browser.press("nav", "Live");
+        browser.press("#subscription", "Subscribe");
+        browser.sees("#live-status", "Subscribed");
+        publish("topic " + MARKUP, "payload " + MARKUP, "name " + MARKUP, "value " + MARKUP);
+        browser.press("#messages", "topic");
+        browser.sees("#messages", "topic " + MARKUP, "payload " + MARKUP, "name " + MARKUP, "value " + MARKUP);
+    }
+
+    @Test
+    void shouldNotLetTheJsonOfALinkSetPropertiesOfElements() {
+        logIn("admin", "Build");
+        browser.type("#json", "{\"stages\": [{\"categories\": [{\"innerHTML\": \"" + MARKUP + "\"}]}]}");
+        browser.sees("#stage-0 .chip", "[object Object]");
+    }
+
+    @Test
+    void shouldSubscribeByALinkOnlyAfterAClick() {
+        logIn("admin", "Live");
+        browser.follow("about:blank");
+        for (String topic : List.of("loaded", "changed")) {
+            browser.follow(url + "#view=live&live=1&field=" + topic + "&topic=" + topic);
+            browser.sees("#field", topic);
+            assertThat(browser.text("#subscribe")).isEqualTo("Subscribe");
+
+            browser.press("#subscription", "Subscribe");
+            browser.sees("#live-status", "Subscribed");
+        }
+    }
+
+    @Test
+    void shouldFindAClientAndDisconnectIt() {
+        MqttTestClient client = started.add(MqttTestClient.builder(port, MARKUP)
+                .credentials("guest", "secret")
+                .build()
+                .connect());
+        client.subscribe("public/news", MqttQos.AT_LEAST_ONCE);
+        logIn("admin", "Operations");
+        browser.sees("#edges .good", "ready");
+        browser.type("#client-search", "img");
+        browser.press("#clients", "<img");
+        browser.sees("#dialog", MARKUP, "guest", "public/news");
+        browser.press("#dialog", "Disconnect");
+        assertThat(client.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
+        browser.sees("#clients", "No client matches");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSayWhatAUserLacks() {
+        logIn("guest", "Operations");
+        browser.sees("#operations", "permission administer");
+        browser.press("nav", "Live");
+        browser.press("#subscription", "Subscribe");
+        browser.sees("#live-error", "not authorized");
+        browser.sees(0.02, -0.005, BACKGROUND);
+        assertThat(browser.errors()).singleElement().asString().contains("api/live", "403");
+    }
+
+    private void logIn(String user, String view) {
+        browser.open(url);
+        browser.type("[name=user]", user, Keys.TAB, "secret", Keys.ENTER);
+        browser.press("nav", view);
+    }
+
+    private void publish(String topic, String payload, String name, String value) {
+        List<String> command = new ArrayList<>(
+                List.of(("mosquitto_pub -V 5 -h 127.0.0.1 -u admin -P secret -q 1 -p " + port).split(" ", -1)));
+        Collections.addAll(command, "-t", topic, "-m", payload, "-D", "publish", "user-property", name, value);
+        Command.run(command).requireSuccess();
+    }
+
+    private static PhysicalEntity entity(String id, String category, String wkt) {
+        return new PhysicalEntity(
+                EntityId.of(id),
+                GeometryCodec.readWkt(wkt),
+                new TreeSet<>(Set.of(Category.of(category))),
+                new EntityProperties(Map.of("note", "note " + MARKUP)));
+    }
+}

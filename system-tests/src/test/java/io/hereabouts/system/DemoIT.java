@@ -1,0 +1,61 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.launcher.demo.Demo;
+import io.hereabouts.launcher.demo.FieldDemo;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.testkit.city.SeededCity;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class DemoIT {
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldAccountForEveryDelivery() throws Exception {
+        StackSettings settings = Settings.load(
+                Optional.empty(), Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
+        MeterRegistry metrics = new SimpleMeterRegistry();
+        SeededCity city = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
+        List<String> lines = new CopyOnWriteArrayList<>();
+        try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, city.entities())) {
+            Demo demo = new Demo(city, "127.0.0.1", stack.mqttPort(), 100, metrics, lines::add);
+
+            boolean balanced = demo.run(Duration.ofSeconds(5), new CountDownLatch(1));
+
+            lines.stream().skip(Math.max(0, lines.size() - 12)).forEach(System.out::println);
+            assertThat(balanced).isTrue();
+            assertThat(lines).anyMatch(line -> line.contains("in two-stage"));
+            assertThat(lines)
+                    .map(line -> line.replaceAll(" +", " "))
+                    .containsSubsequence("depot bus/1 enter depot", "depot bus/1 exit depot");
+        }
+    }
+
+    @Test
+    void shouldShowAFieldEdgeThatCatchesUp() throws Exception {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        try (TwoEdges stack = new TwoEdges(directory)) {
+            assertThat(new FieldDemo(directory, stack.east.port(), 20, lines::add)
+                            .run(Duration.ofSeconds(3), new CountDownLatch(1)))
+                    .isTrue();
+        }
+        assertThat(lines).anyMatch(line -> line.matches(".*; [1-9]\\d* publications wait.*"));
+    }
+}

@@ -1,0 +1,248 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.resolver.Resolver;
+import io.hereabouts.resolver.ResolverConfig;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.router.Router;
+import io.hereabouts.router.RouterConfig;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Ports;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An edge is killed in the middle of deliveries and restarted: persistent sessions lose nothing. */
+class EdgeKillIT {
+
+    private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
+    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final int PER_SECOND = 500;
+    private static final int KILLS = Integer.getInteger("hereabouts.edge.kills", 1);
+    private static final int PER_ROUND = 4 * PER_SECOND;
+
+    /** What was delivered in a commit interval of 1 s, doubled because the machine may be slow. */
+    private static final int DUPLICATES_PER_KILL = 2 * PER_SECOND;
+
+    @TempDir
+    Path directory;
+
+    private final Started started = new Started();
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final TestKafka broker = started.add(TestKafka.shared());
+    private final KafkaConnection kafka = new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
+    private final TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 3, (short) 1, Duration.ofDays(1));
+
+    @BeforeEach
+    void startStack() throws Exception {
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(topics.fixed());
+        }
+
+        Router router =
+                started.add(Router.launch(RouterConfig.builder(kafka, topics).build(), meters));
+        router.awaitRunning(SOON);
+        InMemoryWorld world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
+        world.apply(ChangeSet.upsert(CITY.entities()));
+        started.add(Resolver.launch(ResolverConfig.withDefaults(kafka, topics), world, meters));
+    }
+
+    @AfterEach
+    void stopStack() {
+        started.close();
+    }
+
+    @Test
+    void shouldLoseNothingOfASessionWhoseEdgeIsKilled() throws Exception {
+        long seed = new Random().nextLong();
+        System.out.println("EdgeKillIT: seed " + seed);
+        Random random = new Random(seed);
+        int port = Ports.free();
+        ChildProcess victim = edge("victim", port);
+        victim.awaitReady();
+        Session live = new Session(port, "live");
+        Session offline = new Session(port, "offline");
+        offline.client.disconnect();
+        MqttTestClient clean = MqttTestClient.connected(port, "clean");
+        assertThat(clean.subscribeAsync("t", 1).join()).isEqualTo(Ack.granted(1));
+        MqttTestClient publisher =
+                started.add(MqttTestClient.connected(inProcess("other").port(), "publisher"));
+
+        int sent = 0;
+        for (int kill = 0; kill < KILLS; kill++) {
+            int killAt = random.nextInt(PER_ROUND / 4, 3 * PER_ROUND / 4);
+            List<CompletableFuture<Ack>> acks = new ArrayList<>();
+            long next = System.nanoTime();
+            for (int i = 0; i < PER_ROUND; i++, sent++) {
+                if (i == killAt) {
+                    victim.kill();
+                    victim = edge("victim", port);
+                }
+                acks.add(publisher.publishAsync("t", 1 + sent % 2, String.valueOf(sent), neighbor()));
+                next += TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
+                LockSupport.parkNanos(next - System.nanoTime());
+            }
+            assertThat(acks)
+                    .allSatisfy(ack -> assertThat(ack.get(60, TimeUnit.SECONDS)).isEqualTo(Ack.SUCCESS));
+            victim.awaitReady();
+        }
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(CompactedView.sessions(kafka, topics, SessionKey.SUBSCRIPTION_PREFIX))
+                        .as("sessions without Session Expiry end with their edge")
+                        .noneMatch(key -> key.contains("clean"))
+                        .anyMatch(key -> key.contains("offline")));
+        int all = sent;
+        await().atMost(SOON).until(() -> live.numbers().size() == all);
+        offline.connect();
+        await().atMost(SOON).until(() -> offline.numbers().size() == all);
+
+        for (Session session : List.of(live, offline)) {
+            assertThat(session.numbers())
+                    .containsExactlyInAnyOrderElementsOf(
+                            IntStream.range(0, all).boxed().toList());
+            session.assertOrder();
+            int duplicates = session.client.received().size() - all;
+            System.out.println("EdgeKillIT: " + session.id + " " + all + " publications, " + duplicates
+                    + " duplicates after " + KILLS + " kills");
+            assertThat(duplicates).isLessThanOrEqualTo(KILLS * DUPLICATES_PER_KILL);
+            session.assertDuplicatesKeepTheirPublicationId();
+            assertThat(session.client.received().stream()
+                            .filter(publish -> publish.getQos() == MqttQos.EXACTLY_ONCE)
+                            .map(session::number))
+                    .as("QoS 2")
+                    .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    @Tag("chaos")
+    void shouldResumeASessionOnAnotherEdgeAndDeliverNothingAgainWhenTheKilledOneReturns() throws Exception {
+        ChildProcess victim = edge("victim", 0);
+        int otherPort = inProcess("other").port();
+        new Session(victim.port("mqtt"), "car").client.disconnect();
+        MqttTestClient publisher = started.add(MqttTestClient.connected(otherPort, "publisher"));
+        List<String> sent = IntStream.range(0, 200).mapToObj(String::valueOf).toList();
+        sent.forEach(payload -> publisher.publish("t", MqttQos.AT_LEAST_ONCE, payload, "entity", neighbor()));
+        victim.kill();
+
+        MqttTestClient moved = MqttTestClient.create(otherPort, "car");
+        assertThat(moved.resumeSession(3_600)).isTrue();
+        await().atMost(SOON).untilAsserted(() -> assertThat(moved.payloads()).isEqualTo(sent));
+        await().atMost(SOON)
+                .until(() ->
+                        meters.counter("hereabouts.edge.delivered", "qos", "1").count() == sent.size());
+        moved.disconnect();
+
+        MqttTestClient back =
+                started.add(MqttTestClient.create(inProcess("victim").port(), "car"));
+        assertThat(back.resumeSession(0)).as("also without its disk").isTrue();
+        publisher.publish("t", MqttQos.AT_LEAST_ONCE, "new", "entity", neighbor());
+        await().atMost(SOON).untilAsserted(() -> assertThat(back.payloads()).containsExactly("new"));
+    }
+
+    private Edge inProcess(String id) {
+        return started.add(Edge.launch(
+                EdgeConfig.builder(EdgeId.of(id), kafka, topics)
+                        .listen("127.0.0.1", 0)
+                        .build(),
+                meters));
+    }
+
+    private static String neighbor() {
+        String zone = CITY.centralZone();
+        return "zone/" + (Integer.parseInt(zone.substring("zone/".length())) + 1);
+    }
+
+    private ChildProcess edge(String id, int port) {
+        return started.add(ComponentMain.edge(kafka, topics, id, port, directory.resolve(id)));
+    }
+
+    /** A client with a session that outlives its connections, and a subscription from before all kills. */
+    private final class Session {
+        private final String id;
+        private final MqttTestClient client;
+
+        Session(int port, String id) {
+            this.id = id;
+            this.client =
+                    started.add(MqttTestClient.builder(port, id).reconnecting().build());
+            client.startSession(3_600);
+            String descriptor = "{\"stages\":[{\"references\":[\"" + CITY.centralZone()
+                    + "\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"touches\"}}]}";
+            client.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", descriptor);
+        }
+
+        void connect() {
+            assertThat(client.resumeSession(3_600)).isTrue();
+        }
+
+        /** Deduplicated, in the order of their first arrival. */
+        Set<Integer> numbers() {
+            Set<Integer> numbers = new LinkedHashSet<>();
+            client.received().forEach(p -> numbers.add(number(p)));
+            return numbers;
+        }
+
+        void assertOrder() {
+            for (int qos = 1; qos <= 2; qos++) {
+                int wanted = qos;
+                Set<Integer> first = new HashSet<>();
+                assertThat(client.received().stream()
+                                .filter(p -> p.getQos().getCode() == wanted)
+                                .map(this::number)
+                                .filter(first::add))
+                        .as(id + " at QoS " + qos)
+                        .isSorted();
+            }
+        }
+
+        void assertDuplicatesKeepTheirPublicationId() {
+            Map<Integer, String> ids = new HashMap<>();
+            for (Mqtt5Publish publish : client.received()) {
+                String publicationId = String.valueOf(MqttPackets.propertyValue(publish, "publication-id"));
+                assertThat(ids.merge(number(publish), publicationId, (one, other) -> one))
+                        .isEqualTo(publicationId);
+            }
+        }
+
+        private int number(Mqtt5Publish publish) {
+            return Integer.parseInt(MqttPackets.payload(publish));
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.hereabouts.system;
+
+import static io.hereabouts.system.FieldStack.QOS_1;
+import static io.hereabouts.system.FieldStack.TIMEOUT;
+import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.field.FieldEdge;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Ports;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Events between real clients, ordinary edges and field edges. The geofence {@code n} is around n° east. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class EventsIT {
+
+    private static final long HOUR = 3_600;
+
+    private FieldStack stack;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        stack = new FieldStack(directory);
+    }
+
+    @AfterEach
+    void reset() {
+        stack.reset();
+    }
+
+    @AfterAll
+    void stop() {
+        stack.close();
+    }
+
+    @Test
+    void shouldSendOneCopyForAllEventsAndNothingOfWhatIsOutside() throws Exception {
+        MqttTestClient bus = stack.client(stack.kafka.west.port(), "bus");
+        bus.blocking().publish(fix("copy", 1).extend().retain(true).build());
+        MqttTestClient office = stack.client(stack.kafka.east.port(), "office");
+        subscribe(office, "copy", 1);
+        subscribe(office, "copy", 2);
+
+        drive(bus, "copy", 1, 1, 2, 120);
+
+        assertThat(next(office, "enter 1").isRetain()).isFalse();
+        assertThat(MqttPackets.payload(next(office, "exit 1", "enter 2"))).isEqualTo("{\"lon\": 2}");
+        Mqtt5Publish exit = next(office, "exit 2");
+        assertThat(exit.getPayloadAsBytes()).isEmpty();
+        assertThat(exit.getUserProperties().asList())
+                .map(property -> property.getName().toString())
+                .containsExactlyInAnyOrder("entity", "detect", "event-time", "publication-id");
+
+        office.subscribe("copy", QOS_1, "content-filter", "payload.lon == 3");
+        drive(bus, "copy", 2, 3);
+        next(office, "enter 2");
+        assertThat(propertyValues(next(office, "exit 2"), "location")).containsExactly("POINT (3 0)");
+    }
+
+    @Test
+    void shouldLetAContentFilterDecideWhatIsSentButNotTheState() throws Exception {
+        int port = stack.kafka.east.port();
+        MqttTestClient office = stack.subscriber(
+                port,
+                "filter",
+                "geofence",
+                "CIRCLE (1 0, 100)",
+                "geofence-id",
+                "1",
+                "detect",
+                "enter,exit",
+                "content-filter",
+                "payload.lon > 1");
+        drive(stack.client(port, "bus"), "filter", 1, 2);
+        next(office, "exit 1");
+        assertThat(FieldStack.subscribe(office, "$share/g/filter", "geofence", "CIRCLE (1 0, 100)", "detect", "exit")
+                        .toString())
+                .contains("cannot be shared");
+    }
+
+    @Test
+    void shouldFollowARoamingSession() throws Exception {
+        roam("roam", stack.kafka.east.port(), stack.kafka.west.port());
+    }
+
+    @Test
+    void shouldFollowASessionBetweenFieldEdges() throws Exception {
+        int one = Ports.free();
+        int other = Ports.free();
+        FieldEdge a = stack.launch("a", FieldStack.overlay(one, other));
+        FieldEdge b = stack.launch("b", FieldStack.overlay(other, one));
+        FieldStack.awaitStatus(b, status -> !status.overlay().links().isEmpty());
+        roam("group", a.port(), b.port());
+    }
+
+    @Test
+    void shouldSurviveTheRestartOfAFieldEdge() throws Exception {
+        int port = stack.launch("alone").port();
+        enterAndLeave("alone", port, stack.client(port, "bus"));
+        stack.reset();
+        port = stack.launch("alone").port();
+        resume("alone", port, stack.client(port, "bus"));
+    }
+
+    private void roam(String topic, int from, int to) throws Exception {
+        MqttTestClient bus = stack.client(from, "bus");
+        MqttTestClient witness = stack.subscriber(to, topic, "geofence", "CIRCLE (2 0, 100)");
+        enterAndLeave(topic, from, bus);
+        next(witness);
+        resume(topic, to, bus);
+    }
+
+    /** Leaves a session with the events of one fix queued. */
+    private void enterAndLeave(String topic, int port, MqttTestClient bus) throws Exception {
+        MqttTestClient first = stack.add(MqttTestClient.builder(port, topic)
+                        .manualAcknowledgement()
+                        .build())
+                .startSession(HOUR);
+        subscribe(first, topic, 1);
+        drive(bus, topic, 1);
+        next(first, "enter 1").acknowledge();
+        // its SUBACK shows that the edge has the PUBACK
+        subscribe(first, topic, 2);
+        first.disconnect();
+        drive(bus, topic, 1, 2);
+    }
+
+    private void resume(String topic, int port, MqttTestClient bus) throws Exception {
+        MqttTestClient second = stack.add(MqttTestClient.create(port, topic));
+        assertThat(second.resumeSession(HOUR)).isTrue();
+        drive(bus, topic, 2, 3);
+        next(second, "exit 1", "enter 2");
+        next(second, "exit 2");
+    }
+
+    private static void subscribe(MqttTestClient client, String topic, int lon) {
+        client.subscribe(
+                topic,
+                QOS_1,
+                "geofence",
+                "CIRCLE (" + lon + " 0, 100)",
+                "geofence-id",
+                String.valueOf(lon),
+                "detect",
+                "enter,exit");
+    }
+
+    private static void drive(MqttTestClient bus, String topic, int... longitudes) {
+        for (int lon : longitudes) {
+            bus.blocking().publish(fix(topic, lon));
+        }
+    }
+
+    private static Mqtt5Publish fix(String topic, int lon) {
+        return MqttPackets.message(
+                topic,
+                QOS_1,
+                "{\"lon\": " + lon + "}",
+                "entity",
+                "bus/7",
+                "location",
+                "POINT (" + lon + " 0)",
+                "detect",
+                "forged");
+    }
+
+    private static Mqtt5Publish next(MqttTestClient client, String... events) throws InterruptedException {
+        Mqtt5Publish publish = Objects.requireNonNull(
+                client.received().poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "nothing has arrived");
+        assertThat(propertyValues(publish, "detect")).containsExactly(events);
+        return publish;
+    }
+}

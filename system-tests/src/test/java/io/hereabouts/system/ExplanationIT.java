@@ -1,0 +1,107 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.diagnostics.Disclosure;
+import io.hereabouts.bridge.diagnostics.Explanation;
+import io.hereabouts.bridge.diagnostics.Explanation.Step;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.router.RouterConfig;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.schemas.avro.EdgeLease;
+import io.hereabouts.schemas.avro.NameKind;
+import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.kafka.TestKafka;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class ExplanationIT {
+
+    private static final EdgeId EDGE = EdgeId.of("east");
+
+    @AutoClose
+    private final TestKafka broker = TestKafka.shared();
+
+    private final TopicCatalogue topics = new TopicCatalogue(broker.prefix(), 1, (short) 1, Duration.ofDays(1));
+
+    @Test
+    void shouldJudgeALeaseByKafkasTimestampAndTheRoutersTimeout() throws Exception {
+        KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+        long renewedAt = subscribeAndRenew(kafka);
+        RouterConfig router = RouterConfig.builder(kafka, topics)
+                .edgeTimeout(Duration.ofMinutes(2))
+                .build();
+
+        assertThat(lease(router, renewedAt + 119_999))
+                .isEqualTo(new Step(true, "edge east was last heard of 119 s ago"));
+        assertThat(lease(router, renewedAt + 120_000))
+                .isEqualTo(new Step(false, "edge east was last heard of 120 s ago; start it"));
+    }
+
+    /** When Kafka took the lease. */
+    private long subscribeAndRenew(KafkaConnection kafka) throws Exception {
+        StoredSubscription plain = new StoredSubscription(
+                "a/#",
+                "",
+                NeighborhoodId.EVERYWHERE.value(),
+                "",
+                NameKind.NEIGHBORHOOD_ID,
+                "",
+                "",
+                "",
+                1,
+                false,
+                false,
+                0,
+                null);
+        EdgeLease lease = new EdgeLease("host", 1, 1, "run", "");
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics);
+                KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {
+            admin.create(topics.fixed());
+            producer.send(new ProducerRecord<>(
+                            topics.sessions(),
+                            new SessionKey("car", "1", SessionKey.CLAIM).bytes(),
+                            Framing.encode(new SessionClaim(EDGE.value(), null, true, null))))
+                    .get();
+            producer.send(new ProducerRecord<>(
+                            topics.sessions(),
+                            new SessionKey("car", "1", SessionKey.SUBSCRIPTION_PREFIX + "a/#").bytes(),
+                            Framing.encode(plain)))
+                    .get();
+            return producer.send(new ProducerRecord<>(topics.edges(), Keys.lease(EDGE), Framing.encode(lease)))
+                    .get()
+                    .timestamp();
+        }
+    }
+
+    private static Step lease(RouterConfig router, long now) throws Exception {
+        Clock clock = Clock.fixed(Instant.ofEpochMilli(now), ZoneOffset.UTC);
+        return Explanation.of(
+                        new Explanation.Stack(router.kafka(), router.topics(), router.edgeTimeout()),
+                        "car",
+                        EntityId.of("zone/1"),
+                        null,
+                        clock,
+                        Disclosure.ALL)
+                .get(0)
+                .steps()
+                .stream()
+                .filter(step -> step.text().contains("last heard of"))
+                .findFirst()
+                .orElseThrow();
+    }
+}

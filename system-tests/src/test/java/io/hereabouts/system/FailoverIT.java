@@ -1,0 +1,161 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.testkit.city.CityClients;
+import io.hereabouts.testkit.city.SeededCity;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.UnaryOperator;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Routers and a broker as processes of their own, and one {@link FailoverFault} after the other: none causes a loss, a reordering or a
+ * duplicate, and routing resumes soon after the session timeout, which counts from the broker's return if that was away. The
+ * short form draws one fault by a random seed for each guarantee, with two routers and 1,000 publications a second;
+ * {@code -Dhereabouts.failover.long=true} takes all of them, with three routers, 5,000 publications a second, the default
+ * session timeout and a million pairs of neighborhood and entity.
+ */
+@Tag("chaos")
+class FailoverIT {
+
+    private static final long SEED = Long.getLong("hereabouts.failover.seed", new Random().nextLong());
+    private static final boolean LONG = Boolean.getBoolean("hereabouts.failover.long");
+    private static final int ROUTERS = Integer.getInteger("hereabouts.failover.routers", LONG ? 3 : 2);
+    private static final int FAULTS = Integer.getInteger("hereabouts.failover.faults", LONG ? 7 : 1);
+    private static final int IDLE_NEIGHBORHOODS = LONG ? 7_300 : 0;
+    private static final double PAIRS = LONG ? 1_000_000 : 0;
+    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(LONG ? 10 : 3);
+
+    /** Until clients receive from each partition again. The short form runs beside other tests and only finds hangs. */
+    private static final Duration RECOVERY = SESSION_TIMEOUT.plusSeconds(LONG ? 5 : 40);
+
+    /** Until clients have all that had to wait: two cores that have the load as well take long to catch up. */
+    private static final Duration CAUGHT_UP = SESSION_TIMEOUT.plusSeconds(LONG ? 15 : 40);
+
+    private static final int PUBLISHERS = 20;
+    private static final int PER_SECOND = Integer.getInteger("hereabouts.failover.rate", LONG ? 5_000 : 1_000);
+    private static final double LEAST_PER_SECOND = LONG ? 0.95 * PER_SECOND : 0;
+
+    @TempDir
+    Path directory;
+
+    private final SeededCity city = SeededCity.generate(11, 10);
+    private final MeterRegistry metrics = new SimpleMeterRegistry();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"at_least_once", "exactly_once_v2"})
+    void shouldKeepAllGuaranteesThroughRouterAndBrokerFaults(String guarantee) throws Exception {
+        System.out.println("FailoverIT: random seed " + SEED);
+        Random random = new Random(SEED);
+        List<FailoverFault> faults = new ArrayList<>(List.of(FailoverFault.values()));
+        Collections.shuffle(faults, random);
+        if (guarantee.equals("exactly_once_v2")) {
+            // so that the short forms of both have others
+            Collections.reverse(faults);
+        }
+        try (RestartableKafka kafka = new RestartableKafka(directory.resolve("kafka"), ROUTERS);
+                CityEdges edges = CityEdges.start(kafka.bootstrapServers(), city, UnaryOperator.identity(), metrics);
+                RouterFleet routers = RouterFleet.start(kafka.proxies(), settings(guarantee))) {
+            int[] ports = {edges.eastPort(), edges.westPort()};
+            long start = System.nanoTime();
+            try (IdleNeighborhoods idle = new IdleNeighborhoods(city, IDLE_NEIGHBORHOODS, ports);
+                    CityLoad load = load(kafka.bootstrapServers(), ports)) {
+                // routers count them every few seconds
+                await().atMost(Duration.ofMinutes(1)).until(() -> routers.pairs() >= PAIRS);
+                System.out.printf(
+                        "fail-over, %s: %d routers, %d neighborhoods beside those of the load, %.0f pairs, in %.1f s%n",
+                        guarantee, ROUTERS, idle.neighborhoods(), routers.pairs(), (System.nanoTime() - start) / 1e9);
+                SoftAssertions times = new SoftAssertions();
+                for (FailoverFault fault : faults.subList(0, Math.min(FAULTS, faults.size()))) {
+                    check(guarantee, fault, random.nextInt(ROUTERS), kafka, routers, load, times);
+                }
+                times.assertAll();
+            }
+        }
+    }
+
+    private void check(
+            String guarantee,
+            FailoverFault fault,
+            int victim,
+            RestartableKafka kafka,
+            RouterFleet routers,
+            CityLoad load,
+            SoftAssertions times)
+            throws Exception {
+        LoadRun run = load.begin(PER_SECOND);
+        Duration outage;
+        try {
+            run.awaitSent(PER_SECOND);
+            outage = fault.inject(kafka, routers, victim, run);
+            routers.awaitReady();
+            run.awaitSteady();
+        } catch (Exception | AssertionError e) {
+            run.abandon();
+            throw e;
+        }
+        Duration late = run.longestLate();
+        Duration gap = run.longestGap();
+        LoadRun.Outcome outcome = run.finish(0);
+        System.out.printf(
+                "fail-over, %s, %s of router %d: late for %.1f s, longest gap %.1f s, no broker for %.1f s; %s,"
+                        + " duplicates %d, %.0f sent a second%n",
+                guarantee,
+                fault,
+                victim,
+                late.toMillis() / 1e3,
+                gap.toMillis() / 1e3,
+                outage.toMillis() / 1e3,
+                outcome.totals(),
+                outcome.duplicates(),
+                outcome.rate());
+        times.assertThat(gap).as("%s: gap", fault).isLessThanOrEqualTo(RECOVERY.plus(outage));
+        // one router's restart follows before the other's has been made up for
+        int inARow = fault == FailoverFault.ROLLING_RESTART ? ROUTERS : 1;
+        times.assertThat(late)
+                .as("%s: late", fault)
+                .isLessThanOrEqualTo(CAUGHT_UP.multipliedBy(inARow).plus(outage));
+        outcome.assertComplete();
+        if (!fault.stopsPublishers()) {
+            assertThat(outcome.inDoubt()).isZero();
+            times.assertThat(outcome.rate()).as("%s: rate", fault).isGreaterThan(LEAST_PER_SECOND);
+        }
+    }
+
+    /** One of twenty publications comes over MQTT at QoS 2, the others are written to Kafka. */
+    private CityLoad load(String kafka, int[] ports) throws Exception {
+        KafkaPublications direct = new KafkaPublications(KafkaConnection.to(kafka), CityEdges.TOPICS);
+        List<Publisher> publishers = new ArrayList<>();
+        publishers.add(Publisher.mqtt(ports[0], CityLoad.publisher(0), 2));
+        for (int p = 1; p < PUBLISHERS; p++) {
+            publishers.add(Publisher.direct(direct, CityLoad.publisher(p)));
+        }
+        return new CityLoad(city, CityClients.Weight.LIGHT, SEED, ports, publishers, () -> CityLoad.drops(metrics));
+    }
+
+    private Map<String, String> settings(String guarantee) {
+        return Map.of(
+                "router.guarantee",
+                guarantee,
+                "router.commit-interval",
+                "200ms",
+                "router.session-timeout",
+                SESSION_TIMEOUT.toSeconds() + "s",
+                "data",
+                directory.resolve("routers").toString());
+    }
+}

@@ -1,0 +1,373 @@
+package io.hereabouts.system;
+
+import static io.hereabouts.system.FieldStack.QOS_1;
+import static io.hereabouts.system.FieldStack.numbered;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.field.FieldStatus;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.overlay.transport.GroupKeys;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Five field edges, each a process in a network namespace, that find each other by multicast and link by TLS. */
+@Tag("chaos")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class FieldNetworkIT {
+    private static final List<Integer> ALL = List.of(1, 2, 3, 4, 5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final int EACH = 30;
+
+    @TempDir
+    static Path directory;
+
+    private final Started started = new Started();
+    private final Map<Integer, ChildProcess> edges = new HashMap<>();
+    private final Map<Integer, MqttTestClient> clients = new HashMap<>();
+    private final List<String> published = new ArrayList<>();
+    private FieldStack stack;
+    private RadioNetwork network;
+
+    /** The ports of two ordinary edges: odd hosts know the first, even ones the second. */
+    private List<Integer> uplinks = List.of();
+
+    private MqttTestClient office;
+    private String topic = "";
+    private int rounds;
+
+    @BeforeAll
+    void startAll() throws Exception {
+        stack = started.add(new FieldStack(directory));
+        network = started.add(new RadioNetwork(ALL.size()));
+        uplinks = Stream.of("north", "south")
+                .map(id -> started.add(Edge.launch(
+                                EdgeConfig.builder(EdgeId.of(id), stack.kafka.kafka, stack.kafka.topics)
+                                        .listen("0.0.0.0", 0)
+                                        .build(),
+                                new SimpleMeterRegistry()))
+                        .port())
+                .toList();
+        GroupKeys.issue(
+                directory.resolve("ours"),
+                ALL.stream().map(host -> EdgeId.of("e" + host)).toList());
+        GroupKeys.issue(directory.resolve("theirs"), List.of(EdgeId.of("e5")));
+        ALL.forEach(host -> start(host, "ours", "replicate"));
+    }
+
+    @AfterAll
+    void stopAll() {
+        started.close();
+    }
+
+    private void start(int host, String group, String protocol) {
+        Optional.ofNullable(edges.get(host)).ifPresent(ChildProcess::kill);
+        Map<String, String> settings = stack.settings(
+                "e" + host,
+                "data=" + directory.resolve(group + protocol + host),
+                "mqtt.host=0.0.0.0",
+                "mqtt.port=1883",
+                "http.host=0.0.0.0",
+                "http.port=9400",
+                "overlay.port=7883",
+                "overlay.protocol=" + protocol,
+                "overlay.keystore=" + directory.resolve(group + "/e" + host + ".p12"),
+                "field.uplink=mqtt://" + network.gateway(host) + ":" + uplinks.get((host + 1) % 2));
+        edges.put(
+                host,
+                started.add(ComponentMain.jvm("edge", settings)
+                        .wrapper(network.wrapper(host))
+                        .start()));
+    }
+
+    @BeforeEach
+    void subscribeEverywhere() throws InterruptedException {
+        stack.reset();
+        published.clear();
+        topic = "net/" + ++rounds;
+        office = stack.subscriber(stack.kafka.west.port(), topic);
+        for (int host : ALL) {
+            connect(host).subscribe(topic, QOS_1);
+        }
+    }
+
+    private MqttTestClient connect(int host) throws InterruptedException {
+        edgeOf(host).awaitReady();
+        MqttTestClient client = stack.add(MqttTestClient.builder(1883, "c" + host + "-" + rounds)
+                .configure(builder -> builder.serverHost(network.address(host)))
+                .build());
+        client.resumeSession(600);
+        clients.put(host, client);
+        return client;
+    }
+
+    /** @param hears whether the first host gets the packets of the second */
+    private void arrange(BiPredicate<Integer, Integer> hears, int lossPercent, Integer... gateways) {
+        ALL.forEach(host -> network.configure(
+                host,
+                ALL.stream().filter(other -> hears.test(host, other)).collect(Collectors.toSet()),
+                lossPercent,
+                List.of(gateways).contains(host) ? uplinks : List.of()));
+    }
+
+    private void publishAt(List<Integer> hosts) {
+        for (int host : hosts) {
+            List<String> payloads = numbered(host + ":" + published.size() + ":", EACH);
+            FieldStack.publish(clientOf(host), topic, payloads);
+            published.addAll(payloads);
+        }
+    }
+
+    private List<String> from(int host, List<String> payloads) {
+        return payloads.stream()
+                .filter(payload -> payload.startsWith(host + ":"))
+                .toList();
+    }
+
+    /** All of these origins has come once, and in each one's order. */
+    private void awaitAll(MqttTestClient client, List<Integer> origins) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> origins.forEach(
+                        origin -> assertThat(from(origin, client.payloads())).isEqualTo(from(origin, published))));
+    }
+
+    private void awaitAllEverywhere() {
+        ALL.forEach(host -> awaitAll(clientOf(host), ALL));
+    }
+
+    private String get(int host, String path) throws IOException {
+        try (InputStream in = URI.create("http://" + network.address(host) + ":9400" + path)
+                .toURL()
+                .openStream()) {
+            return new String(in.readAllBytes(), UTF_8);
+        }
+    }
+
+    private void awaitStatus(int host, Predicate<FieldStatus> condition) {
+        await().atMost(TIMEOUT)
+                .until(() -> new ObjectMapper().readValue(get(host, FieldStatus.PATH), FieldStatus.class), condition);
+    }
+
+    private ChildProcess edgeOf(int host) {
+        return Objects.requireNonNull(edges.get(host));
+    }
+
+    private MqttTestClient clientOf(int host) {
+        return Objects.requireNonNull(clients.get(host));
+    }
+
+    @Test
+    @Order(1)
+    void shouldWorkApartAndMerge() {
+        arrange((a, b) -> a <= 2 == b <= 2, 0);
+        publishAt(ALL);
+        awaitAll(clientOf(1), List.of(1, 2));
+        awaitAll(clientOf(5), List.of(3, 4, 5));
+        assertThat(from(5, clientOf(1).payloads())).isEmpty();
+
+        arrange((a, b) -> true, 0);
+        awaitAllEverywhere();
+    }
+
+    @Test
+    @Order(2)
+    void shouldPassEverythingAlongAChainToAGatewayAtItsEnd() {
+        arrange((a, b) -> Math.abs(a - b) == 1, 0, 5);
+        publishAt(ALL);
+        awaitAllEverywhere();
+        awaitAll(office, ALL);
+    }
+
+    @Test
+    @Order(3)
+    void shouldGoRoundOneWayLinks() {
+        arrange((a, b) -> Math.abs(a - b) == 1 || a < b, 0);
+        publishAt(ALL);
+        awaitAllEverywhere();
+    }
+
+    @Test
+    @Order(4)
+    void shouldLoseNothingWhenAFifthOfThePacketsIsLost() {
+        arrange((a, b) -> true, 20);
+        publishAt(ALL);
+        awaitAllEverywhere();
+    }
+
+    @Test
+    @Order(5)
+    void shouldMakeNoDuplicatesWithTwoGatewaysAtTwoEdges() {
+        arrange((a, b) -> true, 0, 1, 2);
+        awaitStatus(5, status -> !status.uplink().connected());
+        awaitStatus(1, status -> status.overlay().gateways().equals(List.of("e2")));
+        awaitStatus(2, status -> status.overlay().gateways().equals(List.of("e1")));
+        publishAt(ALL);
+        List<String> down = numbered("0:", EACH);
+        FieldStack.publish(office, topic, down);
+        published.addAll(down);
+
+        ALL.forEach(host -> awaitStatus(host, status -> status.journal().backlog() == 0));
+        awaitAll(office, ALL);
+        ALL.forEach(host -> awaitAll(clientOf(host), List.of(0, 1, 2, 3, 4, 5)));
+    }
+
+    @Test
+    @Order(6)
+    void shouldReachKafkaByACourierAndNotAgainByItself() {
+        arrange((a, b) -> a + b == 7 && Math.abs(a - b) == 1, 0);
+        publishAt(List.of(3));
+        awaitAll(clientOf(4), List.of(3));
+        arrange((a, b) -> false, 0, 4);
+        awaitAll(office, List.of(3));
+
+        awaitStatus(4, status -> status.journal().backlog() == 0);
+        arrange((a, b) -> false, 0, 3);
+        publishAt(List.of(3));
+        awaitAll(office, List.of(3));
+    }
+
+    @Test
+    @Order(7)
+    void shouldLoseNothingAcknowledgedWhenTheMiddleOfAChainIsKilled() throws InterruptedException {
+        arrange((a, b) -> Math.abs(a - b) == 1, 0, 5);
+        publishAt(ALL);
+        edgeOf(3).kill();
+        List<Mqtt5Publish> atThree = new ArrayList<>(clientOf(3).received());
+        publishAt(List.of(1, 5));
+        start(3, "ours", "replicate");
+        MqttTestClient resumed = connect(3);
+
+        List.of(1, 2, 4, 5).forEach(host -> awaitAll(clientOf(host), ALL));
+        awaitAll(office, ALL);
+        // a duplicate keeps its id
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(Stream.concat(atThree.stream(), resumed.received().stream())
+                                .map(each -> List.of(
+                                        MqttPackets.payload(each), MqttPackets.propertyValue(each, "publication-id")))
+                                .distinct()
+                                .map(each -> each.get(0)))
+                        .containsExactlyInAnyOrderElementsOf(published));
+    }
+
+    @Test
+    @Order(8)
+    void shouldLoseNothingWhenTheGatewayIsKilledInTheMiddleOfAnUpload() throws InterruptedException {
+        arrange((a, b) -> true, 0);
+        List<String> backlog = numbered("1:", 10_000);
+        FieldStack.publish(clientOf(1), topic, backlog);
+        arrange((a, b) -> true, 0, 2);
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> !office.received()
+                .isEmpty());
+
+        start(2, "ours", "replicate");
+        arrange((a, b) -> true, 0, 3);
+
+        await().atMost(TIMEOUT)
+                .until(() -> office.payloads().stream().distinct().toList().equals(backlog));
+        edgeOf(2).awaitReady();
+        ALL.forEach(host -> awaitStatus(host, status -> status.journal().backlog() == 0));
+    }
+
+    @Test
+    @Order(9)
+    void shouldLetAClientMoveAcrossAPartitionAndMissNothing() {
+        arrange((a, b) -> true, 0);
+        // a link keeps its order, so host 5 has the session of client 1 by then
+        publishAt(List.of(1));
+        awaitAllEverywhere();
+        arrange((a, b) -> a <= 2 == b <= 2, 0);
+        MqttTestClient before = clientOf(1);
+        before.disconnect();
+        publishAt(List.of(2, 4));
+
+        MqttTestClient moved = stack.add(MqttTestClient.builder(1883, "c1-" + rounds)
+                .configure(builder -> builder.serverHost(network.address(5)))
+                .build());
+        assertThat(moved.resumeSession(600)).isTrue();
+        awaitAll(moved, List.of(4));
+        arrange((a, b) -> true, 0);
+
+        awaitAll(moved, List.of(2, 4));
+        assertThat(moved.isConnected()).isTrue();
+    }
+
+    @Test
+    @Order(10)
+    void shouldShutOutAnEdgeWithTheCertificateOfAnotherGroup() throws Exception {
+        start(5, "theirs", "replicate");
+        connect(5).subscribe(topic, QOS_1);
+        arrange((a, b) -> true, 0);
+        publishAt(ALL);
+
+        List<Integer> ours = ALL.subList(0, 4);
+        ours.forEach(host -> awaitAll(clientOf(host), ours));
+        await().atMost(TIMEOUT)
+                .until(() -> get(1, "/metrics").matches("(?s).*overlay_rejected_total ([3-9]|\\d\\d).*"));
+        assertThat(clientOf(5).payloads()).isEqualTo(from(5, published));
+        assertThat(from(5, clientOf(1).payloads())).isEmpty();
+    }
+
+    @Test
+    @Order(11)
+    void shouldWorkApartAndMergeByTheProtocolOfThePaper() throws InterruptedException {
+        arrange((a, b) -> Math.abs(a - b) == 1, 0);
+        ALL.forEach(host -> start(host, "ours", "mft"));
+        for (int host : ALL) {
+            connect(host).subscribe(topic, QOS_1);
+            clientOf(host).subscribe("ping", QOS_1);
+        }
+        await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> {
+            ALL.forEach(host -> clientOf(host).publish("ping", QOS_1, "ping " + host));
+            return ALL.stream()
+                    .allMatch(host -> Set.copyOf(clientOf(host).payloads()).size() == ALL.size());
+        });
+        arrange((a, b) -> Math.abs(a - b) == 1 && a + b != 5, 0);
+        awaitStatus(2, status -> status.overlay().links().equals(List.of("e1")));
+        awaitStatus(3, status -> status.overlay().links().equals(List.of("e4")));
+        publishAt(ALL);
+        awaitAll(clientOf(1), List.of(1, 2));
+        awaitAll(clientOf(5), List.of(3, 4, 5));
+
+        arrange((a, b) -> Math.abs(a - b) == 1, 0);
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> ALL.forEach(
+                        host -> assertThat(clientOf(host).payloads().stream().filter(each -> !each.startsWith("ping")))
+                                .containsExactlyInAnyOrderElementsOf(published)));
+    }
+}

@@ -1,0 +1,325 @@
+package io.hereabouts.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.MvtReader;
+import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.TagKeyValueMapConverter;
+import io.hereabouts.bridge.security.HttpAuthenticator;
+import io.hereabouts.bridge.security.PasswordHash;
+import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.testkit.fuzz.HostileGeometries;
+import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.process.StalledConnections;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
+
+/** The world and live data over HTTP, on a stack with a security file. */
+@SuppressWarnings("NullAway.Init")
+class HttpApiIT {
+
+    private static final String HASH = PasswordHash.of("secret");
+    private static final String POINT =
+            "{'type':'Feature','categories':['gate'],'geometry':{'type':'Point','coordinates':[90,66.51326]}}";
+
+    @TempDir
+    static Path directory;
+
+    private static EmbeddedStack stack;
+    private static URI console;
+    private static ApiClient reader;
+    private static ApiClient writer;
+
+    @BeforeAll
+    static void start() throws Exception {
+        var metrics = new SimpleMeterRegistry();
+        TestKafka kafka = TestKafka.shared();
+        stack = EmbeddedStack.launch(
+                Settings.load(
+                        Optional.empty(),
+                        Map.of(
+                                "data",
+                                directory.resolve("data").toString(),
+                                "kafka.bootstrap-servers",
+                                kafka.bootstrapServers(),
+                                "topics.prefix",
+                                kafka.prefix(),
+                                "topics.partitions",
+                                "1",
+                                "mqtt.port",
+                                "0",
+                                "mqtt.persistence",
+                                "memory",
+                                "console.port",
+                                "0",
+                                "console.url",
+                                "https://map.example",
+                                "security.file",
+                                securityFile("leaver").toString(),
+                                "security.reload",
+                                "1s"),
+                        Map.of()),
+                metrics);
+        console = URI.create("http://127.0.0.1:" + stack.startConsole(metrics).port());
+        reader = as("reader");
+        writer = as("writer");
+        writer.expect(200, "PUT", "entities/gate%2F1", POINT);
+    }
+
+    @AfterAll
+    static void stop() {
+        stack.close();
+    }
+
+    @Test
+    void shouldFollowChangesInTilesSearchAndResolution() throws Exception {
+        assertThat(tile("1/1/0")).singleElement().hasToString("POINT (2048 2048)");
+        String path = "entities/zone%2F%25+%5C%3Cb%3E";
+        writer.expect(
+                200,
+                "PUT",
+                path,
+                "{'type':'Feature','categories':['zone/big'],'properties':{'name':'North'},'geometry':{'type':'Polygon','coordinates':[[[-20,10],[100,10],[100,80],[-20,80],[-20,10]]]}}");
+
+        assertThat(reader.expect(200, "GET", path, "").path("id").asText()).isEqualTo("zone/%+\\<b>");
+        assertThat(tile("1/1/0")).extracting(Geometry::getGeometryType).containsExactly("Polygon", "Point");
+        assertThat(tile("1/1/0?hide=zone")).hasSize(1);
+        assertThat(reader.expect(200, "GET", "entities?q=nor", "").path("entities"))
+                .hasSize(1);
+        assertThat(reader.expect(200, "POST", "resolve", "{'stages':[{'references':['gate/1'],'categories':['zone']}]}")
+                        .at("/stages/0/features"))
+                .hasSize(1);
+
+        writer.expect(204, "DELETE", path, "");
+        reader.expect(404, "GET", path, "");
+        assertThat(tile("1/1/0")).hasSize(1);
+        assertThat(reader.send("GET", "entities/gate/1", "").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void shouldRefuseGeometriesThatAreTooComplex() throws Exception {
+        String zigzag = HostileGeometries.zigzag(2_200);
+        String descriptor = "{'stages':[{'references':[{'wkt':'" + zigzag + "'}],'categories':['gate']}]}";
+        String positions = zigzag.replace(",", "],[")
+                .replace(' ', ',')
+                .replace("LINESTRING(", "[[")
+                .replace(")", "]]");
+        String feature = "{'type':'Feature','categories':['gate'],'geometry':{'type':'LineString','coordinates':"
+                + positions + "}}";
+
+        assertThat(reader.expect(400, "POST", "resolve", descriptor).toString()).contains("too complex");
+        assertThat(writer.expect(400, "PUT", "entities/bad", feature).toString())
+                .contains("too complex");
+    }
+
+    @Test
+    void shouldRefuseBadRequestsAndChangeNothing() throws Exception {
+        JsonNode before = reader.expect(200, "GET", "world", "");
+        for (String body : List.of("", "null", "[", "{}", POINT.replace("90", "900"), POINT.replace("'gate'", ""))) {
+            writer.expect(400, "PUT", "entities/bad", body);
+            writer.expect(400, "POST", "publish", body);
+            reader.expect(400, "POST", "live", body);
+            reader.expect(400, "POST", "resolve", body);
+        }
+        writer.expect(413, "PUT", "entities/bad", " ".repeat((2 << 20) + 1));
+        reader.expect(400, "GET", "tiles/1/2/0", "");
+        reader.expect(400, "POST", "live", "{'topicFilter':'open/#','properties':{'content-filter':'x'}}");
+        reader.expect(403, "POST", "live", "{'topicFilter':'open/#','properties':{'geofence':'x'}}");
+        assertThat(reader.expect(422, "POST", "resolve", "{'stages':[{'references':['x'],'categories':['gate']}]}")
+                        .path("path")
+                        .asText())
+                .isEqualTo("$.stages[0].references");
+        assertThat(reader.expect(200, "GET", "world", "")).isEqualTo(before);
+    }
+
+    @Test
+    void shouldKeepPermissionsApart() throws Exception {
+        ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
+        for (String path : List.of("world", "entities", "entities/gate%2F1", "tiles/0/0/0")) {
+            anonymous.expect(401, "GET", path, "");
+            writer.expect(403, "GET", path, "");
+        }
+        anonymous.expect(401, "POST", "live", "{'topicFilter':'open/#'}");
+        anonymous.expect(401, "POST", "session", "{'user':'reader','password':'wrong'}");
+        reader.expect(403, "PUT", "entities/x", POINT);
+        reader.expect(403, "DELETE", "entities/gate%2F1", "");
+        reader.expect(403, "POST", "live", "{'topicFilter':'#'}");
+        reader.expect(403, "POST", "publish", "{'topic':'open/a'}");
+        String fence = "{'properties':{'geofence':'ENTITY (gate/1)'}}";
+        assertThat(reader.expect(200, "POST", "constraint", fence).path("area")).isNotEmpty();
+        assertThat(writer.expect(200, "POST", "constraint", fence).path("area")).isEmpty();
+    }
+
+    @Test
+    void shouldRefuseOtherHostsAndOrigins() throws Exception {
+        assertThat(raw("Host: evil.example")).contains(" 403 ");
+        assertThat(raw("Host: localhost\r\nOrigin: http://localhost:81")).contains(" 403 ");
+        assertThat(raw("Host: map.example\r\nOrigin: https://map.example")).contains(" 200 ", "default-src 'self'");
+    }
+
+    @Test
+    void shouldShowPlacesOfEntitiesOnlyToReadersOfTheWorld() throws Exception {
+        try (var seeing = reader.live("{'topicFilter':'open/a'}");
+                var blind = writer.live("{'topicFilter':'open/a'}")) {
+            writer.expect(204, "POST", "publish", "{'topic':'open/a','entity':'gate/1','payload':'57'}");
+            assertThat(reader.line(seeing, "gate/1")
+                            .at("/things/0/values/value")
+                            .asInt())
+                    .isEqualTo(57);
+            assertThat(writer.line(blind, "gate/1").path("things")).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldEndStreamsWithLogoutAndWithTheirUser() throws Exception {
+        ApiClient leaver = as("leaver");
+        String cookie = leaver.send("POST", "session", "{'user':'leaver','password':'secret'}")
+                .headers()
+                .firstValue("Set-Cookie")
+                .orElseThrow();
+        assertThat(cookie).contains("HttpOnly", "SameSite=Strict", "Secure");
+        ApiClient browser = new ApiClient(console, "Cookie", cookie.substring(0, cookie.indexOf(';')));
+        assertThat(browser.expect(200, "GET", "session", "").path("user").asText())
+                .isEqualTo("leaver");
+        try (var first = browser.live("{'topicFilter':'open/b'}");
+                var second = leaver.live("{'topicFilter':'open/b'}")) {
+            browser.expect(204, "DELETE", "session", "");
+            browser.line(first, "closed");
+            browser.expect(401, "GET", "world", "");
+            securityFile("successor");
+            leaver.line(second, "closed");
+            await().untilAsserted(() -> leaver.expect(401, "GET", "world", ""));
+        }
+    }
+
+    @Test
+    void shouldLimitStreamsAndFreeThoseThatAreClosed() throws Exception {
+        ApiClient greedy = as("greedy");
+        String subscribe = "{'topicFilter':'open/c'}";
+        try (Started streams = new Started()) {
+            for (int i = 0; i < 16; i++) {
+                streams.add(greedy.live(subscribe));
+            }
+            greedy.expect(429, "POST", "live", subscribe);
+            reader.live(subscribe).close();
+        }
+        await().untilAsserted(() -> greedy.expect(403, "POST", "live", "{'topicFilter':'#'}"));
+    }
+
+    @Test
+    void shouldServeOthersWhileLoginsAreUnfinished() throws Exception {
+        try (var stalled = new StalledConnections(console.getPort())) {
+            stalled.open(1_500, "POST /api/session HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99\r\n\r\n{");
+
+            assertThatOthersSubscribeAndReceive();
+            assertThat(stalled.unanswered()).isEqualTo(1_500);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldServeOthersWhileClientsDoNotReadTheirResponses() throws Exception {
+        try (var stalled = new StalledConnections(console.getPort())) {
+            stalled.open(300, "GET /ol/ol.js HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(8));
+
+            // sooner than the idle timeout would free a thread
+            await().atMost(Duration.ofSeconds(25)).until(() -> stalled.unanswered() == 0);
+            assertThatOthersSubscribeAndReceive();
+        }
+    }
+
+    @Test
+    void shouldAuthorizeBeforeParsing() throws Exception {
+        ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
+        for (String path : List.of("constraint", "live", "publish", "resolve")) {
+            anonymous.expect(401, "POST", path, "[");
+            as("idle").expect(403, "POST", path, "[");
+        }
+    }
+
+    /** Compiling this pattern never ends in re2j 1.8. */
+    @Test
+    @Timeout(60)
+    void shouldAnswerAContentFilterThatFoldsTheCaseOfARareLetter() throws Exception {
+        String properties = "'properties':{'content-filter':'topic.matches(\\'(?i)\\u1c80\\')'}";
+
+        reader.expect(200, "POST", "constraint", "{" + properties + "}");
+        reader.live("{'topicFilter':'open/d'," + properties + "}").close();
+        assertThatOthersSubscribeAndReceive();
+    }
+
+    private static void assertThatOthersSubscribeAndReceive() throws Exception {
+        try (var stream = reader.live("{'topicFilter':'open/d'}")) {
+            writer.expect(204, "POST", "publish", "{'topic':'open/d','entity':'gate/1','payload':'served'}");
+            reader.line(stream, "served");
+        }
+    }
+
+    private static Collection<Geometry> tile(String path) throws Exception {
+        return Objects.requireNonNull(MvtReader.loadMvt(
+                                reader.send("GET", "tiles/" + path, "").body(),
+                                new GeometryFactory(),
+                                new TagKeyValueMapConverter())
+                        .getLayer("world"))
+                .getGeometries();
+    }
+
+    private static String raw(String headers) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), console.getPort())) {
+            socket.getOutputStream().write(("GET /api/session HTTP/1.0\r\n" + headers + "\r\n\r\n").getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+
+    private static ApiClient as(String user) throws IOException {
+        return new ApiClient(console, "Authorization", HttpAuthenticator.basic(user, "secret"));
+    }
+
+    private static Path securityFile(String user) throws IOException {
+        return Files.move(
+                Files.writeString(
+                        directory.resolve("next"),
+                        """
+    users:
+      reader: {password: '%1$s', roles: [read]}
+      greedy: {password: '%1$s', roles: [read]}
+      writer: {password: '%1$s', roles: [write]}
+      %2$s: {password: '%1$s', roles: [read]}
+      idle: {password: '%1$s', roles: [none]}
+    roles:
+      none: {permissions: [write-world]}
+      read: {permissions: [read-world], subscribe: [{topics: 'open/#'}]}
+      write:
+        permissions: [write-world]
+        subscribe: [{topics: '#'}]
+        publish: [{topics: '#', about: anything}]
+    """
+                                .formatted(HASH, user)),
+                directory.resolve("security.yaml"),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+}

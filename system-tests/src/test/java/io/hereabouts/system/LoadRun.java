@@ -1,0 +1,219 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.hereabouts.testkit.city.CityClients;
+import io.hereabouts.testkit.guarantee.Delivered;
+import io.hereabouts.testkit.guarantee.DeliveryAccounting;
+import io.hereabouts.testkit.guarantee.Guarantees;
+import io.hereabouts.testkit.guarantee.NoDeliveryOutsideFilter;
+import io.hereabouts.testkit.guarantee.NoDuplicateDelivery;
+import io.hereabouts.testkit.guarantee.NoLostDelivery;
+import io.hereabouts.testkit.guarantee.PendingDeliveries;
+import io.hereabouts.testkit.guarantee.PerEntityOrder;
+import io.hereabouts.testkit.oracle.Published;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToLongFunction;
+
+/**
+ * Publications of a {@link CityLoad} at a steady rate, numbered across all runs, with all guarantees checked and its
+ * own delivery accounting. It is started, continues through faults, and is finished.
+ */
+final class LoadRun {
+
+    /** What has not come so long after it was published is late: more than a commit. */
+    private static final Duration LATE = Duration.ofSeconds(1);
+
+    /** Nothing being late for so long means that whatever happened is over; more than {@link #LATE}. */
+    private static final Duration STEADY = Duration.ofMillis(2_500);
+
+    private static final Duration SETTLE = Duration.ofMinutes(2);
+    private static final int SAMPLES_PER_SECOND = 50;
+
+    private final CityLoad load;
+    private final Random random;
+    private final int perSecond;
+    private final Callable<Map<String, Long>> drops;
+    private final Map<String, Long> dropsBefore;
+    private final DeliveryAccounting accounting = new DeliveryAccounting();
+    private final NoDuplicateDelivery duplicates = NoDuplicateDelivery.strict();
+    private final PendingDeliveries pending = PendingDeliveries.ofQos0();
+    private final DeliveryGaps gaps = new DeliveryGaps();
+    private final Guarantees guarantees;
+    private final AtomicInteger sent = new AtomicInteger();
+    private final CompletableFuture<Integer> stopAfter = new CompletableFuture<>();
+    private final CompletableFuture<Double> published = new CompletableFuture<>();
+    private long lateSince;
+    private volatile long lastLate;
+    private volatile long longestLate;
+    private volatile long sampled;
+
+    /**
+     * The result of a run.
+     *
+     * @param totals of QoS 1 and of QoS 2
+     * @param rate publications a second that were sent
+     */
+    record Outcome(List<DeliveryAccounting.Totals> totals, long duplicates, double rate) {
+        double fanOut() {
+            return all(DeliveryAccounting.Totals::expected) / (double) all(DeliveryAccounting.Totals::published);
+        }
+
+        long inDoubt() {
+            return all(DeliveryAccounting.Totals::inDoubt);
+        }
+
+        /** Everything that was to come has come. */
+        void assertComplete() {
+            assertThat(totals).allSatisfy(each -> {
+                assertThat(each.droppedTotal()).isZero();
+                assertThat(each.delivered()).isEqualTo(each.expected());
+            });
+        }
+
+        private long all(ToLongFunction<DeliveryAccounting.Totals> figure) {
+            return totals.stream().mapToLong(figure).sum();
+        }
+    }
+
+    LoadRun(CityLoad load, Random random, int perSecond, Callable<Map<String, Long>> drops) throws Exception {
+        this.load = load;
+        this.random = random;
+        this.perSecond = perSecond;
+        this.drops = drops;
+        this.dropsBefore = drops.call();
+        this.guarantees = Guarantees.watching(
+                load.oracle,
+                accounting,
+                pending,
+                gaps,
+                duplicates,
+                NoLostDelivery.ofQos1(),
+                new NoDeliveryOutsideFilter(),
+                new PerEntityOrder());
+    }
+
+    void start() {
+        Thread publisher = new Thread(this::run, "load-run");
+        publisher.setDaemon(true);
+        publisher.start();
+    }
+
+    private void run() {
+        try {
+            published.complete(publish());
+        } catch (RuntimeException | Error e) {
+            published.completeExceptionally(e);
+        }
+    }
+
+    private double publish() {
+        List<CompletableFuture<?>> acks = new ArrayList<>();
+        long interval = TimeUnit.SECONDS.toNanos(1) / perSecond;
+        long start = System.nanoTime();
+        int n = 0;
+        for (; !stopAfter.isDone() || n < stopAfter.join(); n++) {
+            LockSupport.parkNanos(start + n * interval - System.nanoTime());
+            if (n % (perSecond / SAMPLES_PER_SECOND) == 0) {
+                sample(System.nanoTime());
+            }
+            acks.add(publishOne());
+            sent.incrementAndGet();
+        }
+        double rate = n / ((System.nanoTime() - start) / 1e9);
+        acks.forEach(CompletableFuture::join);
+        return rate;
+    }
+
+    private CompletableFuture<Void> publishOne() {
+        int number = load.numbers.getAndIncrement();
+        int publisher = number % load.publishers.size();
+        Publisher by = load.publishers.get(publisher);
+        String id = String.valueOf(number);
+        String topic = CityClients.topic(random);
+        String entity = load.detectors.get(random.nextInt(load.detectors.size()));
+        guarantees.publishing(new Published(id, CityLoad.publisher(publisher), topic, entity, by.qos()));
+        return by.publish(topic, id, entity).thenAccept(acknowledged -> {
+            if (acknowledged) {
+                guarantees.acknowledged(id);
+            } else {
+                pending.inDoubt(id);
+            }
+        });
+    }
+
+    private void sample(long now) {
+        if (pending.hasAnyOlderThan(now - LATE.toNanos())) {
+            if (longestLate == 0 || now - lastLate > LATE.toNanos()) {
+                lateSince = now - LATE.toNanos();
+            }
+            lastLate = now;
+            longestLate = Math.max(longestLate, now - lateSince);
+        }
+        sampled = now;
+    }
+
+    void delivered(Delivered delivery) {
+        guarantees.delivered(delivery);
+    }
+
+    int sent() {
+        return sent.get();
+    }
+
+    void awaitSent(int number) {
+        await().atMost(SETTLE).until(() -> sent.get() >= number);
+    }
+
+    /** Waits until nothing has been late for a while. */
+    void awaitSteady() {
+        long since = System.nanoTime();
+        await().atMost(SETTLE).until(() -> sampled - Math.max(lastLate, since) > STEADY.toNanos());
+    }
+
+    /**
+     * The longest time, at a stretch, from when something was published that was late until nothing was late any more: what
+     * a fault costs, from its first moment.
+     */
+    Duration longestLate() {
+        return Duration.ofNanos(longestLate);
+    }
+
+    Duration longestGap() {
+        return gaps.longest();
+    }
+
+    /**
+     * Stops publishing, waits for pending deliveries, and verifies the guarantees.
+     *
+     * @param atLeast so many are published first
+     */
+    Outcome finish(int atLeast) throws Exception {
+        stopAfter.complete(atLeast);
+        double rate = published.get(10, TimeUnit.MINUTES);
+        await().atMost(SETTLE).untilAsserted(() -> assertThat(pending.violations())
+                .as("from publication %d of %d on; the edges dropped %s", pending.oldest(), sent(), drops.call())
+                .isEmpty());
+        Map<String, Long> dropped = new HashMap<>(drops.call());
+        dropsBefore.forEach((reason, count) -> dropped.merge(reason, -count, Long::sum));
+        dropped.forEach((reason, count) -> accounting.droppedByCount(reason, 1, count));
+        guarantees.verify();
+        return new Outcome(List.of(accounting.totals(1), accounting.totals(2)), duplicates.count(), rate);
+    }
+
+    /** Stops publishing and verifies nothing. */
+    void abandon() {
+        stopAfter.complete(0);
+    }
+}

@@ -1,0 +1,534 @@
+package io.hereabouts.system;
+
+import static io.hereabouts.system.FieldStack.QOS_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAckReasonCode;
+import com.hivemq.extension.sdk.api.packets.general.Qos;
+import com.hivemq.extension.sdk.api.services.Services;
+import com.hivemq.extension.sdk.api.services.builder.Builders;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.field.FieldEdge;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.ops.OpsAddress;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Background;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.ParentProcess;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Subscriptions below {@code hereabouts/in/}, with the publisher on another edge. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class NamedSubscriptionIT {
+
+    private static final String IN = "hereabouts/in/";
+    private static final String SPEED_60 = "{\"speed\":60}";
+    private static final String PARIS = "POINT (2.36 48.88)";
+    private static final String FRANKFURT = "POINT (8.66 50.11)";
+    private static final String IN_PARIS = "{geofence: 'CIRCLE (2.36 48.88, 1000)'}";
+    private static final String IN_FRANKFURT = "{geofence: 'CIRCLE (8.66 50.11, 1000)'}";
+    private static final String IN_ZONES = "{neighborhood: " + TwoEdges.neighborhood() + "}";
+
+    @TempDir
+    static Path directory;
+
+    private final Map<String, String> names = new HashMap<>(Map.of(
+            "paris",
+            IN_PARIS,
+            "zones",
+            IN_ZONES,
+            "changing",
+            IN_PARIS,
+            "roaming",
+            IN_PARIS,
+            "granted",
+            IN_ZONES,
+            "depot",
+            "{geofence: 'CIRCLE (2.36 48.88, 1000)', detect: 'enter,inside,exit'}",
+            "fast",
+            "{content-filter: 'payload.speed > 50'}"));
+    private FieldStack stack;
+    private Edge open;
+    private Edge secured;
+    private MqttTestClient publisher;
+
+    @BeforeAll
+    void start() throws Exception {
+        stack = new FieldStack(directory);
+        writeFile();
+        Path security = Files.writeString(
+                directory.resolve("security.yaml"),
+                "anonymous: {roles: [reader]}\nroles: {reader: {subscribe: [{topics: 'public/#'}]}}");
+        open = edge("open", "bridge.topics=bridged/#");
+        secured = edge("secured", "security.file=" + security);
+        publisher = stack.kafka.add(MqttTestClient.connected(stack.kafka.west.port(), "publisher"));
+    }
+
+    @AfterEach
+    void disconnect() {
+        stack.reset();
+    }
+
+    @AfterAll
+    void stop() {
+        stack.close();
+    }
+
+    @Test
+    void shouldSendEachEventToMosquittoSubAsAMessageOfItsOwn() {
+        var all = mosquitto("all", IN + "depot/#", 3);
+        var any = mosquitto("any", IN + "depot/+/bus/+", 3);
+        var exits = mosquitto("exits", IN + "depot/exit/bus/#", 1);
+
+        publish("bus/7", "here", PARIS);
+        publish("bus/7", "secret", FRANKFURT);
+
+        assertThat(all.join())
+                .isEqualTo(any.join())
+                .containsExactly(
+                        IN + "depot/enter/bus/7=here", IN + "depot/inside/bus/7=here", IN + "depot/exit/bus/7=");
+        assertThat(exits.join()).containsExactly(IN + "depot/exit/bus/7=");
+    }
+
+    @Test
+    void shouldSendRetainedMessagesWithThePrefix() {
+        publisher
+                .blocking()
+                .publish(MqttPackets.message("state/1", QOS_1, "on", "entity", TwoEdges.neighbor())
+                        .extend()
+                        .retain(true)
+                        .build());
+
+        assertThat(run("mosquitto_sub", "-t", IN + "zones/state/#", "-C", "1", "-W", "30", "-F", "%r %t %p")
+                        .strip())
+                .isEqualTo("1 " + IN + "zones/state/1 on");
+    }
+
+    @Test
+    void shouldKeepNamedAndPlainSubscriptionsApart() {
+        MqttTestClient client = stack.subscriber(open.port(), "hereabouts/#");
+        List.of("apart", IN + "paris/apart", IN + "zones/apart").forEach(filter -> client.subscribe(filter, QOS_1));
+        publish("apart", "1", PARIS);
+        awaitReceived(client, "apart=1", IN + "paris/apart=1", IN + "zones/apart=1");
+
+        for (String filter : List.of("apart", IN + "paris/apart")) {
+            assertThat(client.blocking()
+                            .unsubscribeWith()
+                            .topicFilter(filter)
+                            .send()
+                            .getReasonCodes())
+                    .containsExactly(Mqtt5UnsubAckReasonCode.SUCCESS);
+        }
+        publish("apart", "2", PARIS);
+        publish("apart", "3", PARIS);
+
+        awaitReceived(client, IN + "zones/apart=2", IN + "zones/apart=3");
+    }
+
+    @Test
+    void shouldShareAmongAGroup() {
+        MqttTestClient one = stack.subscriber(open.port(), "$share/g/" + IN + "paris/shared");
+        MqttTestClient other = stack.subscriber(open.port(), "$share/g/" + IN + "paris/shared");
+        List<String> buses = FieldStack.numbered("bus/", 40);
+
+        publish("shared", "outside", FRANKFURT);
+        buses.forEach(bus -> publisher.publish("shared", QOS_1, bus, "entity", bus, "location", PARIS));
+
+        await().untilAsserted(() -> assertThat(List.of(one, other))
+                .flatMap(MqttTestClient::payloads)
+                .containsExactlyInAnyOrderElementsOf(buses));
+        assertThat(List.of(one, other)).allSatisfy(member -> assertThat(member.received())
+                .map(each -> each.getTopic().toString())
+                .containsOnly(IN + "paris/shared"));
+    }
+
+    @Test
+    void shouldFilterBridgedMessagesByContent() {
+        MqttTestClient client = stack.subscriber(open.port(), IN + "fast/bridged/#");
+
+        client.publish("bridged/1", QOS_1, "{\"speed\":40}");
+        client.publish("bridged/1", QOS_1, "{\"speed\":60}");
+
+        awaitReceived(client, IN + "fast/bridged/1={\"speed\":60}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldSendABridgedMessageOnceForANameThatMatchesAllTopics(int qos) {
+        MqttTestClient client = stack.subscriber(open.port(), "bridged/2");
+        client.subscribe(IN + "fast/#", QOS_1);
+
+        client.publish("bridged/2", MqttPackets.qos(qos), SPEED_60);
+        await().atMost(FieldStack.TIMEOUT).until(() -> client.received().size() >= 2);
+        // it follows any copy that the first has left in HiveMQ's queue
+        client.publish("last", QOS_1, SPEED_60);
+
+        await().until(() -> client.received().stream()
+                .anyMatch(each -> each.getTopic().toString().endsWith("/last")));
+        assertThat(client.received())
+                .map(each -> each.getTopic().toString())
+                .filteredOn(topic -> topic.endsWith("bridged/2"))
+                .containsExactlyInAnyOrder("bridged/2", IN + "fast/bridged/2");
+    }
+
+    @Test
+    void shouldFilterPlainMessagesByContent() {
+        run("mosquitto_pub", "-t", "plain/0", "-r", "-m", SPEED_60);
+        assertThat(run("mosquitto_sub", "-t", IN + "fast/plain/#", "-C", "1", "-W", "30", "-F", "%r %t"))
+                .isEqualToIgnoringNewLines("1 " + IN + "fast/plain/0");
+        MqttTestClient client = stack.subscriber(open.port(), IN + "fast/plain/1");
+        client.subscribe("plain/1", QOS_1);
+
+        client.publish("plain/1", QOS_1, "slow");
+        client.publish("plain/1", QOS_1, SPEED_60);
+
+        awaitReceived(client, "plain/1=slow", "plain/1=" + SPEED_60, IN + "fast/plain/1=" + SPEED_60);
+    }
+
+    @Test
+    void shouldFollowANameThatBecomesAContentFilterAndCeasesToBeOne() throws IOException {
+        define("turning", IN_PARIS);
+        MqttTestClient client = stack.client(open.port(), "turning");
+        await().until(() -> FieldStack.subscribe(client, IN + "turning/turn").code() == 1);
+        client.subscribe("end", QOS_1);
+
+        define("turning", "{content-filter: 'payload.speed > 50'}");
+        await().until(() -> {
+            client.publish("turn", QOS_1, SPEED_60);
+            return !client.received().isEmpty();
+        });
+        assertThat(client.received()).map(each -> each.getTopic().toString()).containsOnly(IN + "turning/turn");
+
+        define("turning", IN_FRANKFURT);
+        awaitServed(open, "turning", NamedSubscriptionIT::isInFrankfurt);
+        await().untilAsserted(() -> {
+            client.received().clear();
+            client.publish("turn", QOS_1, SPEED_60);
+            client.publish("end", QOS_1, "end");
+            await().until(() -> client.payloads().contains("end"));
+            assertThat(client.payloads()).containsExactly("end");
+        });
+    }
+
+    @Test
+    void shouldDropPlainMessagesThatWereQueuedOfflineForAnEarlierDefinition() throws IOException {
+        define("queuing", "{content-filter: 'payload.speed > 50'}");
+        MqttTestClient before =
+                stack.add(MqttTestClient.create(open.port(), "queuing")).startSession(600);
+        await().until(() -> FieldStack.subscribe(before, IN + "queuing/queue").code() == 1);
+        before.subscribe("queue/plain", QOS_1);
+        before.disconnect();
+        MqttTestClient local = stack.client(open.port(), "local");
+        local.publish("queue", QOS_1, "slow");
+        local.publish("queue", QOS_1, SPEED_60);
+        local.publish("queue/plain", QOS_1, "kept");
+        define("queuing", IN_FRANKFURT);
+        awaitServed(open, "queuing", NamedSubscriptionIT::isInFrankfurt);
+
+        MqttTestClient after = stack.add(MqttTestClient.create(open.port(), "queuing"));
+        assertThat(after.resumeSession(600)).isTrue();
+
+        awaitReceived(after, "queue/plain=kept");
+    }
+
+    @Test
+    void shouldDropPlainMessagesThatWereQueuedForASubscriptionThatHasEnded() {
+        MqttTestClient before = stack.add(MqttTestClient.builder(open.port(), "ending")
+                .manualAcknowledgement()
+                .build());
+        before.blocking()
+                .connectWith()
+                .sessionExpiryInterval(600)
+                .restrictions()
+                .receiveMaximum(1)
+                .applyRestrictions()
+                .send();
+        before.subscribe(IN + "fast/ended", QOS_1);
+        before.subscribe("ended/plain", QOS_1);
+        MqttTestClient local = stack.client(open.port(), "local");
+        local.publish("ended/plain", QOS_1, "unacknowledged");
+        awaitReceived(before, "ended/plain=unacknowledged");
+        local.publish("ended", QOS_1, "slow");
+        local.publish("ended/plain", QOS_1, "kept");
+        before.blocking().unsubscribeWith().topicFilter(IN + "fast/ended").send();
+        before.disconnect();
+
+        MqttTestClient after = stack.add(MqttTestClient.create(open.port(), "ending"));
+        assertThat(after.resumeSession(600)).isTrue();
+
+        awaitReceived(after, "ended/plain=unacknowledged", "ended/plain=kept");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepPlainMessagesForASubscriptionOfAnotherExtension() throws Exception {
+        // HiveMQ's static services are those of the edge that started last
+        MqttTestClient client = stack.client(edge("extended").port(), "extended");
+        client.subscribe(IN + "fast/filtered", QOS_1);
+        Services.subscriptionStore()
+                .addSubscription(
+                        "extended",
+                        Builders.topicSubscription()
+                                .topicFilter("added/#")
+                                .qos(Qos.AT_LEAST_ONCE)
+                                .build())
+                .join();
+
+        client.publish("added/1", QOS_1, "kept");
+
+        awaitReceived(client, "added/1=kept");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rome/#, no subscription named 'rome'",
+        "+/a, no subscription named '+'",
+        "paris, expected a topic filter",
+        "depot/enter, expected a topic filter",
+        "depot/dwell/#, found 'dwell'",
+        "paris/$hereabouts/neighborhoods/#, nobody may publish"
+    })
+    void shouldRefuseWhatCanNeverMatch(String filter, String reason) {
+        Ack ack = FieldStack.subscribe(stack.client(open.port(), "refused"), IN + filter);
+
+        assertThat(ack.code()).isEqualTo(0x8F);
+        assertThat(ack.reason()).contains(reason);
+        assertThat(run("mosquitto_sub", "-t", IN + filter, "-d", "-E")).contains("Subscribed (mid: 1): 128");
+    }
+
+    @Test
+    void shouldRefuseFurtherPropertiesAndSharedEvents() {
+        MqttTestClient client = stack.client(open.port(), "refused");
+
+        assertThat(FieldStack.subscribe(client, IN + "paris/#", "content-filter", "true")
+                        .code())
+                .isEqualTo(0x83);
+        assertThat(FieldStack.subscribe(client, "$share/g/" + IN + "depot/#").code())
+                .isEqualTo(0x83);
+    }
+
+    @Test
+    void shouldLetNobodyPublishThere() {
+        assertThat(publisher.publishAsync(IN + "paris/a", 1, "forged").join().code())
+                .isEqualTo(0x87);
+        assertThat(publisher
+                        .publishAsync(IN + "paris/a", 1, "forged", "bus/7")
+                        .join()
+                        .code())
+                .isEqualTo(0x87);
+        assertThat(run("mosquitto_pub", "-t", "a", "-n", "--will-topic", IN + "paris/a"))
+                .contains("not authorised");
+    }
+
+    @Test
+    void shouldFollowTheFile() throws Exception {
+        MqttTestClient client = stack.client(open.port(), "following");
+        client.subscribe(IN + "changing/follow", QOS_1);
+        client.subscribe("$share/g/" + IN + "changing/follow", QOS_1);
+        client.subscribe("end", QOS_1);
+
+        define("changing", IN_FRANKFURT);
+        awaitServed(open, "following", NamedSubscriptionIT::isInFrankfurt);
+        publish("follow", "1", PARIS);
+        publish("follow", "2", FRANKFURT);
+        awaitReceived(client, IN + "changing/follow=2", IN + "changing/follow=2");
+
+        names.remove("changing");
+        writeFile();
+        awaitServed(open, "following", Constraint::isSuspended);
+        publish("follow", "3", FRANKFURT);
+        publish("end", "", FRANKFURT);
+        awaitReceived(client, "end=");
+        try (OpsEndpoint endpoint = OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of()))) {
+            open.serve(endpoint);
+            assertThat(new Http(endpoint.port())
+                            .get("/clients?id=following&topic=follow")
+                            .body())
+                    .contains(IN + "changing/follow, suspended");
+        }
+
+        define("changing", IN_ZONES);
+        awaitServed(open, "following", each -> !each.isSuspended());
+        publish("follow", "4", PARIS);
+        awaitReceived(client, IN + "changing/follow=4", IN + "changing/follow=4");
+
+        define("changing", "{geofence: 'ENTITY (unknown)'}");
+        awaitServed(open, "following", Constraint::isSuspended);
+    }
+
+    @Test
+    void shouldAuthorizeWithoutThePrefixAndAgainAfterAChange() throws Exception {
+        MqttTestClient client = stack.client(secured.port(), "reader");
+        assertThat(FieldStack.subscribe(client, IN + "granted/private/#").code())
+                .isEqualTo(0x87);
+        assertThat(FieldStack.subscribe(client, IN + "paris/public/#").code()).isEqualTo(0x87);
+        client.subscribe(IN + "granted/public/#", QOS_1);
+
+        define("granted", IN_PARIS);
+        awaitServed(secured, "reader", Constraint::isSuspended);
+
+        define("granted", IN_ZONES);
+        awaitServed(secured, "reader", each -> !each.isSuspended());
+        publish("public/1", "again", FRANKFURT);
+        awaitReceived(client, IN + "granted/public/1=again");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFollowOfflineAndTakeTheDefinitionOfTheNextEdge() throws Exception {
+        Path otherFile =
+                Files.writeString(directory.resolve("other.yaml"), "subscriptions: {roaming: " + IN_ZONES + "}");
+        Edge other = edge("other", "devices.file=" + otherFile);
+        MqttTestClient before =
+                stack.add(MqttTestClient.create(open.port(), "roamer")).startSession(600);
+        before.subscribe(IN + "roaming/roam", QOS_1);
+        before.disconnect();
+        define("roaming", IN_FRANKFURT);
+        awaitServed(open, "roamer", NamedSubscriptionIT::isInFrankfurt);
+        publish("roam", "queued", FRANKFURT);
+
+        MqttTestClient after = stack.add(MqttTestClient.create(other.port(), "roamer"));
+        assertThat(after.resumeSession(600)).isTrue();
+        awaitServed(other, "roamer", each -> !each.descriptor().isEmpty());
+        publish("roam", "live", PARIS);
+
+        awaitReceived(after, IN + "roaming/roam=queued", IN + "roaming/roam=live");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldServeAndFollowOnAFieldEdge() throws Exception {
+        define("field", IN_PARIS);
+        FieldEdge field = stack.launch("field", "devices.file=" + file(), "security.reload=100ms");
+        MqttTestClient client = stack.client(field.port(), "local");
+        client.subscribe(IN + "field/#", QOS_1);
+        client.publish("a", QOS_1, "1", "location", PARIS);
+        awaitReceived(client, IN + "field/a=1");
+
+        define("field", "{geofence: 'CIRCLE (8.66 50.11, 1000)', detect: enter}");
+        await().until(() -> {
+            client.publish("a", QOS_1, "2", "location", FRANKFURT);
+            return !client.received().isEmpty();
+        });
+
+        awaitReceived(client, IN + "field/enter/a=2");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldAuthorizeARoamingSessionForTheDefinitionOfTheNextEdge() throws Exception {
+        Path otherFile =
+                Files.writeString(directory.resolve("fenced.yaml"), "subscriptions: {zones: " + IN_PARIS + "}");
+        Edge other = edge("fenced", "devices.file=" + otherFile, "security.file=" + directory.resolve("security.yaml"));
+        MqttTestClient before =
+                stack.add(MqttTestClient.create(secured.port(), "guest")).startSession(600);
+        before.subscribe(IN + "zones/public/#", QOS_1);
+        before.disconnect();
+
+        assertThat(stack.add(MqttTestClient.create(other.port(), "guest")).resumeSession(600))
+                .isTrue();
+
+        awaitServed(other, "guest", Constraint::isSuspended);
+    }
+
+    private Edge edge(String id, String... more) throws Exception {
+        Map<String, String> settings =
+                new HashMap<>(Map.of("devices.file", file().toString(), "security.reload", "100ms", "mqtt.port", "0"));
+        settings.putAll(ParentProcess.parseSettings(List.of(more)));
+        settings.put("topics.prefix", stack.kafka.topics.prefix());
+        settings.put("topics.partitions", "3");
+        return stack.kafka.add(Edge.launch(
+                EdgeConfig.builder(
+                                EdgeId.of(id), Settings.load(Optional.empty(), settings, Map.of()), stack.kafka.kafka)
+                        .build(),
+                new SimpleMeterRegistry()));
+    }
+
+    private static Path file() {
+        return directory.resolve("devices.yaml");
+    }
+
+    private void define(String name, String properties) throws IOException {
+        names.put(name, properties);
+        writeFile();
+    }
+
+    private void writeFile() throws IOException {
+        StringBuilder yaml = new StringBuilder("subscriptions:\n");
+        names.forEach((name, properties) -> yaml.append("  " + name + ": " + properties + "\n"));
+        Files.move(Files.writeString(directory.resolve("next"), yaml), file(), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** About one entity, so that all are in order. */
+    private void publish(String topic, String payload, String location) {
+        publisher.publish(topic, QOS_1, payload, "entity", TwoEdges.neighbor(), "location", location);
+    }
+
+    private String run(String program, String... arguments) {
+        return Command.run(Stream.concat(
+                                Stream.of(program, "-V", "311", "-q", "1", "-p", String.valueOf(open.port())),
+                                Stream.of(arguments))
+                        .toList())
+                .output();
+    }
+
+    private CompletableFuture<List<String>> mosquitto(String client, String filter, int count) {
+        CompletableFuture<List<String>> lines = Background.supply(
+                () -> run("mosquitto_sub", "-i", client, "-t", filter, "-C", "" + count, "-W", "60", "-F", "%t=%p")
+                        .lines()
+                        .toList());
+        awaitServed(open, client, any -> true);
+        return lines;
+    }
+
+    private static boolean isInFrankfurt(Constraint constraint) {
+        return constraint.geofence() instanceof Area area && area.covers(new Location(8.66, 50.11));
+    }
+
+    private static void awaitServed(Edge edge, String client, Predicate<Constraint> test) {
+        await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(edge.subscriptions(client))
+                .map(served -> served.subscription().constraint())
+                .filteredOn(Constraint::isByTopic)
+                .isNotEmpty()
+                .allMatch(test));
+    }
+
+    private static void awaitReceived(MqttTestClient client, String... messages) {
+        await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(client.received())
+                .map(each -> each.getTopic() + "=" + MqttPackets.payload(each))
+                .containsExactlyInAnyOrder(messages));
+        client.received().clear();
+    }
+}

@@ -1,0 +1,56 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.hereabouts.launcher.EmbeddedKafka;
+import io.hereabouts.launcher.Wiring;
+import io.hereabouts.launcher.expansion.PartitionExpansion;
+import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.schemas.kafka.Generation;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a killed or aborted partition expansion has left does not block the next. Only Kafka runs. */
+@Tag("chaos")
+class PartitionExpansionRetryIT {
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldRetryWithANewGenerationNumber() throws Exception {
+        try (EmbeddedKafka kafka = EmbeddedKafka.launch(directory.resolve("kafka"), 0)) {
+            Wiring wiring = Wiring.of(
+                    Settings.load(Optional.empty(), Map.of("topics.partitions", "1"), Map.of()),
+                    kafka.bootstrapServers());
+            try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
+                admin.create(wiring.topics().fixed());
+                try (PartitionExpansion expansion =
+                        new PartitionExpansion(wiring, Set.of(), Duration.ofSeconds(1), line -> {})) {
+                    // as if killed before it could say so in the record
+                    admin.create(wiring.topics().at(new Generation(2, 5)).ofGeneration());
+                    assertThatThrownBy(() -> expansion.to(3))
+                            .hasMessageContaining("has 5 partitions, expected 3")
+                            .hasMessageContaining("remove them with --abort");
+                    expansion.abort();
+                    assertThatThrownBy(() -> expansion.to(3)).hasMessageContaining("for a router of generation 2");
+
+                    // as if --abort was killed before it removed anything
+                    GenerationsTopic.write(
+                            wiring.kafka(), wiring.topics(), expansion.now().aborted());
+                    assertThatThrownBy(() -> expansion.to(4)).hasMessageContaining("for a router of generation 3");
+                    assertThat(admin.partitionsOf("hereabouts.filters.g2")).isEmpty();
+                }
+            }
+        }
+    }
+}

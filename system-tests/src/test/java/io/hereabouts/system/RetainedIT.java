@@ -1,0 +1,384 @@
+package io.hereabouts.system;
+
+import static io.hereabouts.system.RetainedClient.publication;
+import static io.hereabouts.system.ZoneEdges.IN_ZONE;
+import static io.hereabouts.testkit.mqtt.MqttPackets.payload;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.system.RetainedClient.Options;
+import io.hereabouts.testkit.process.Background;
+import java.io.BufferedReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The retained messages of an entity go to each new subscription whose neighborhood contains it, and to each whose
+ * neighborhood it enters: on two edges, one of them a child process. It is one long class because the edges take longer
+ * to start than most of its tests to run.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RetainedIT {
+
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final String WITHIN_ZONE =
+            "{\"stages\":[{\"references\":[\"zone/1\"],\"categories\":[\"sensor\"],\"where\":{\"relation\":\"within\"}}]}";
+    private static final int SUBSCRIBERS = 12;
+    private static final int FEW = 6;
+
+    /** Each moment with and without waiting for acknowledgements; on each edge, too, would be 42. */
+    private static final int ROUNDS = Integer.getInteger("hereabouts.retained.rounds", 21);
+
+    private ZoneEdges edges;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        edges = new ZoneEdges(directory);
+    }
+
+    @AfterAll
+    void stop() {
+        edges.close();
+    }
+
+    @Test
+    void shouldSendRetainedMessagesWithAllPropertiesToANewSubscriptionOnEachEdge() throws Exception {
+        try (RetainedClient publisher = edges.east();
+                RetainedClient near = edges.east();
+                RetainedClient far = edges.west();
+                RetainedClient plain = edges.west()) {
+            publisher
+                    .send(publication("new/a", 2, "first", "sensor/0")
+                            .retain(true)
+                            .build())
+                    .join();
+            Mqtt5Publish sent = publication("new/a", 2, "second", "sensor/0")
+                    .retain(true)
+                    .contentType("text/x")
+                    .responseTopic("answer")
+                    .correlationData(new byte[] {1, 2})
+                    .messageExpiryInterval(1_000)
+                    .userProperties(Mqtt5UserProperties.builder()
+                            .add("k", "1")
+                            .add("entity", "sensor/0")
+                            .add("k", "2")
+                            .build())
+                    .build();
+            publisher.send(sent).join();
+            publisher.retain("new/b", 0, "qos 0", "sensor/1");
+            publisher.retain("new/a", 1, "outside", "sensor/out");
+            publisher.retain("other", 1, "other", "sensor/0");
+            publisher
+                    .send(publication("new/a", 1, "not retained", "sensor/1").build())
+                    .join();
+            await().atMost(LONG).untilAsserted(() -> assertThat(edges.retained("new/b", "sensor/1"))
+                    .containsExactly(true));
+
+            near.subscribe("new/+", Options.of(2, IN_ZONE));
+            far.subscribe("new/+", Options.of(1, IN_ZONE));
+            plain.subscribe("new/#", Options.of(1, null));
+
+            for (RetainedClient client : List.of(near, far)) {
+                await().atMost(LONG)
+                        .untilAsserted(() -> assertThat(client.got()).containsExactlyInAnyOrder("second R", "qos 0 R"));
+                Mqtt5Publish got = client.received().stream()
+                        .filter(p -> payload(p).equals("second"))
+                        .findFirst()
+                        .orElseThrow();
+                assertThat(got.getQos().getCode()).isEqualTo(client == near ? 2 : 1);
+                assertThat(got.getTopic()).hasToString("new/a");
+                assertThat(got.getContentType().orElseThrow()).hasToString("text/x");
+                assertThat(got.getResponseTopic().orElseThrow()).hasToString("answer");
+                assertThat(got.getCorrelationData().orElseThrow().remaining()).isEqualTo(2);
+                assertThat(got.getUserProperties().asList().stream()
+                                .map(p -> p.getName() + "=" + p.getValue())
+                                .filter(p -> !p.startsWith("publication-id")))
+                        .containsExactly("k=1", "k=2", "entity=sensor/0", "neighborhood-id=here");
+            }
+            await().atMost(LONG).untilAsserted(() -> assertThat(plain.got())
+                    .containsExactlyInAnyOrder("second R", "qos 0 R", "outside R"));
+            assertThat(mosquitto("new/+", 2)).containsExactlyInAnyOrder("1 second", "1 qos 0");
+        }
+    }
+
+    /** What mosquitto_sub prints: RETAIN and payload. */
+    private List<String> mosquitto(String filter, int count) throws Exception {
+        List<String> command =
+                new ArrayList<>(List.of("mosquitto_sub", "-V", "5", "-q", "1", "-W", "30", "-F", "%r %p"));
+        command.addAll(List.of("-p", String.valueOf(edges.westPort()), "-t", filter, "-C", String.valueOf(count)));
+        command.addAll(List.of("-D", "subscribe", "user-property", "neighborhood", IN_ZONE));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
+            return lines.lines().toList();
+        }
+    }
+
+    @Test
+    void shouldFollowRetainHandlingAndRetainAsPublished() {
+        try (RetainedClient publisher = edges.west();
+                RetainedClient never = edges.east();
+                RetainedClient always = edges.east();
+                RetainedClient ifNew = edges.east()) {
+            publisher.retain("rh", 1, "0", "sensor/0");
+            never.subscribe("rh", new Options(1, 2, true, IN_ZONE));
+            ifNew.subscribe("rh", new Options(1, 1, false, IN_ZONE)).awaits("0 R");
+            ifNew.subscribe("rh", new Options(1, 1, false, IN_ZONE));
+            always.subscribe("rh", Options.of(1, IN_ZONE)).awaits("0 R");
+            always.subscribe("rh", Options.of(1, IN_ZONE)).awaits("0 R", "0 R");
+
+            publisher.retain("rh", 1, "1", "sensor/0");
+            always.awaits("0 R", "0 R", "1");
+            ifNew.awaits("0 R", "1");
+            never.awaits("1 R");
+            ifNew.subscribe("rh", new Options(1, 1, false, WITHIN_ZONE)).awaits("0 R", "1", "1 R");
+        }
+    }
+
+    @Test
+    void shouldClearByAnEmptyPayloadThatIsRetainedOnly() throws Exception {
+        try (RetainedClient publisher = edges.east();
+                RetainedClient live = edges.west();
+                RetainedClient late = edges.west()) {
+            live.subscribe("clear", Options.of(1, IN_ZONE));
+            publisher.retain("clear", 1, "x", "sensor/0");
+            publisher.send(publication("clear", 1, "", "sensor/0").build()).join();
+            live.awaits("x", "");
+            late.subscribe("clear", Options.of(1, IN_ZONE)).awaits("x R");
+            assertThat(edges.retained("clear", "sensor/0")).containsExactly(true);
+
+            publisher.retain("clear", 2, "", "sensor/0");
+            assertThat(edges.retained("clear", "sensor/0")).as("a tombstone").containsExactly(true, false);
+            live.awaits("x", "", "");
+            publisher.retain("clear", 1, "of another", "sensor/1");
+            try (RetainedClient after = edges.east();
+                    RetainedClient afterThere = edges.west()) {
+                after.subscribe("clear", Options.of(1, IN_ZONE)).awaits("of another R");
+                afterThere.subscribe("clear", Options.of(1, IN_ZONE)).awaits("of another R");
+            }
+            assertThat(edges.publications())
+                    .as("no tombstones among publications")
+                    .allSatisfy(values -> assertThat(values).doesNotContain(false));
+        }
+    }
+
+    @Test
+    void shouldDeliverTheRestOfTheExpiryAndNothingThatHasExpired() {
+        try (RetainedClient publisher = edges.east();
+                RetainedClient subscriber = edges.west()) {
+            publisher
+                    .send(publication("expiry", 1, "long", "sensor/0")
+                            .retain(true)
+                            .messageExpiryInterval(600)
+                            .build())
+                    .join();
+            publisher
+                    .send(publication("expiry", 1, "short", "sensor/1")
+                            .retain(true)
+                            .messageExpiryInterval(2)
+                            .build())
+                    .join();
+            await().atMost(LONG).until(() -> {
+                subscriber.received().clear();
+                subscriber.subscribe("expiry", Options.of(1, IN_ZONE));
+                await().atMost(LONG).until(() -> subscriber.received().stream()
+                        .anyMatch(p -> payload(p).equals("long")));
+                return subscriber.received().stream()
+                                .allMatch(p -> p.getMessageExpiryInterval().orElseThrow() <= 597)
+                        && subscriber.got().equals(List.of("long R"));
+            });
+        }
+    }
+
+    @Test
+    @Tag("chaos")
+    void shouldKeepWhatAnEdgeTookThatWasKilled() throws Exception {
+        try (RetainedClient here = edges.east()) {
+            RetainedClient publisher = edges.west();
+            for (int qos = 1; qos <= 2; qos++) {
+                publisher.retain("killed/" + qos, qos, "qos " + qos, "sensor/0");
+            }
+            edges.killWest();
+            here.subscribe("killed/+", Options.of(1, IN_ZONE));
+            await().atMost(LONG)
+                    .untilAsserted(() -> assertThat(here.got()).containsExactlyInAnyOrder("qos 1 R", "qos 2 R"));
+            edges.restartWest();
+            try (RetainedClient there = edges.west()) {
+                there.subscribe("killed/+", Options.of(1, IN_ZONE));
+                await().atMost(LONG)
+                        .untilAsserted(() -> assertThat(there.got()).containsExactlyInAnyOrder("qos 1 R", "qos 2 R"));
+            }
+        }
+    }
+
+    @Test
+    void shouldSendTheRetainedMessageOfAnEntityThatEntersANeighborhood() throws Exception {
+        try (RetainedClient publisher = edges.east();
+                RetainedClient near = edges.east();
+                RetainedClient far = edges.west();
+                RetainedClient never = edges.west()) {
+            publisher.retain("world", 1, "mover", "sensor/mover");
+            publisher.retain("world", 1, "fixed", "sensor/0");
+            never.subscribe("world", new Options(1, 2, false, IN_ZONE));
+            near.subscribe("world", Options.of(1, IN_ZONE)).awaits("fixed R");
+            far.subscribe("world", new Options(1, 1, false, IN_ZONE)).awaits("fixed R");
+
+            edges.move(true);
+            near.awaits("fixed R", "mover R");
+            far.awaits("fixed R", "mover R");
+            await().atMost(LONG).until(() -> isDelivered(publisher, near, "inside"));
+            edges.move(false);
+            await().atMost(LONG).until(() -> !isDelivered(publisher, near, "outside"));
+            publisher.retain("world", 1, "moved", "sensor/mover");
+            int before = near.received().size();
+            edges.move(true);
+            await().atMost(LONG).until(() -> near.got().size() > before);
+            assertThat(near.got().get(before)).isEqualTo("moved R");
+            await().atMost(LONG).until(() -> far.got().contains("moved R"));
+            assertThat(never.got()).noneMatch(got -> got.endsWith("R"));
+            edges.move(false);
+        }
+    }
+
+    /** Whether a publication about the mover comes to the subscriber before one about who stays does. */
+    private static boolean isDelivered(RetainedClient publisher, RetainedClient subscriber, String name) {
+        String payload = name + System.nanoTime();
+        publisher.send(publication("world", 1, payload, "sensor/mover").build()).join();
+        publisher.send(publication("world", 1, "after", "sensor/0").build()).join();
+        long before = subscriber.got().stream().filter("after"::equals).count();
+        publisher.send(publication("world", 1, "after", "sensor/0").build()).join();
+        await().atMost(LONG)
+                .until(() -> subscriber.got().stream().filter("after"::equals).count() > before);
+        return subscriber.got().contains(payload);
+    }
+
+    /**
+     * While numbers are retained in order, of some sensors without pause and of others now and then, clients subscribe on
+     * both edges. What comes live begins no later than with the first that was sent after the SUBACK, and from there on each
+     * comes; what is retained comes before, and nothing twice.
+     */
+    @Test
+    @Tag("slow")
+    void shouldMissNothingBetweenRetainedAndLiveUnderLoad() throws Exception {
+        NumberPublishers publishers = NumberPublishers.start(edges, "load");
+        List<RetainedClient> subscribers = new ArrayList<>();
+        List<int[]> firstAtMost = new ArrayList<>();
+        while (subscribers.size() < SUBSCRIBERS) {
+            RetainedClient subscriber = subscribers.size() % 2 == 0 ? edges.east() : edges.west();
+            subscriber.subscribe("load", Options.of(1, IN_ZONE));
+            firstAtMost.add(publishers.next());
+            subscribers.add(subscriber);
+            publishers.subscribed();
+        }
+        int[] last = publishers.finish();
+        int retained = 0;
+        for (int s = 0; s < subscribers.size(); s++) {
+            RetainedClient subscriber = subscribers.get(s);
+            for (int i = 0; i < last.length; i++) {
+                ReceivedNumbers numbers = new ReceivedNumbers(subscriber, i);
+                numbers.awaitLast(last[i]);
+                int atMost = Math.min(firstAtMost.get(s)[i], last[i]);
+                numbers.live().stream().findFirst().ifPresent(first -> assertThat(first)
+                        .isLessThanOrEqualTo(atMost));
+                numbers.assertOrder();
+            }
+            retained += (int) subscriber.received().stream()
+                    .filter(Mqtt5Publish::isRetain)
+                    .count();
+            subscriber.close();
+        }
+        System.out.printf("retained under load: %d subscribers, %d retained copies%n", subscribers.size(), retained);
+        assertThat(retained).as("or nothing was tested").isPositive();
+    }
+
+    /**
+     * A client subscribes while a few are retained, of which the last is the last there is: it has to get that one, as
+     * retained or live, whatever the moment.
+     */
+    @Test
+    @Tag("slow")
+    void shouldEndWithTheLastWhateverTheMomentOfTheSubscribe() throws Exception {
+        int asRetained = 0;
+        int live = 0;
+        try (RetainedClient publisher = edges.east()) {
+            for (int round = 0; round < ROUNDS; round++) {
+                String topic = "moment/" + round;
+                try (RetainedClient subscriber = round % 2 == 0 ? edges.east() : edges.west()) {
+                    List<CompletableFuture<?>> all = new ArrayList<>();
+                    for (int number = 0; number < FEW; number++) {
+                        if (number == round % (FEW + 1)) {
+                            all.add(Background.run(() -> subscriber.subscribe(topic, Options.of(1, IN_ZONE))));
+                        }
+                        all.add(publisher.send(publication(topic, 1, String.valueOf(number), "sensor/0")
+                                .retain(true)
+                                .build()));
+                        if (round % 3 == 0) {
+                            all.get(all.size() - 1).join();
+                        }
+                    }
+                    all.forEach(CompletableFuture::join);
+                    if (round % (FEW + 1) == FEW) {
+                        subscriber.subscribe(topic, Options.of(1, IN_ZONE));
+                    }
+                    ReceivedNumbers numbers = new ReceivedNumbers(subscriber, 0);
+                    numbers.awaitLast(FEW - 1);
+                    numbers.assertOrder();
+                    if (subscriber.received().element().isRetain()) {
+                        asRetained++;
+                    } else {
+                        live++;
+                    }
+                }
+            }
+        }
+        System.out.printf("retained at any moment: %d began with a retained one, %d live%n", asRetained, live);
+    }
+
+    /** Two edges retain under one key at a time: what is published last is what is retained, on both. */
+    @Test
+    void shouldRetainTheLastByTheOrderOfPublications() throws Exception {
+        Map<String, String> lasts = new HashMap<>();
+        try (RetainedClient one = edges.east();
+                RetainedClient other = edges.west();
+                RetainedClient live = edges.east()) {
+            live.subscribe("order/+", Options.of(1, IN_ZONE));
+            for (int round = 0; round < 20; round++) {
+                String topic = "order/" + round;
+                List<CompletableFuture<?>> all = new ArrayList<>();
+                for (int i = 0; i < 20; i++) {
+                    RetainedClient by = i % 2 == 0 ? one : other;
+                    all.add(by.send(publication(topic, 1, topic + "-" + i, "sensor/0")
+                            .retain(true)
+                            .build()));
+                }
+                for (CompletableFuture<?> each : all) {
+                    each.join();
+                }
+            }
+            await().atMost(LONG).until(() -> live.received().size() == 400);
+            live.received().forEach(p -> lasts.put(p.getTopic().toString(), payload(p) + " R"));
+        }
+        try (RetainedClient here = edges.east();
+                RetainedClient there = edges.west()) {
+            here.subscribe("order/+", Options.of(1, IN_ZONE));
+            there.subscribe("order/+", Options.of(1, IN_ZONE));
+            for (RetainedClient client : List.of(here, there)) {
+                await().atMost(LONG).untilAsserted(() -> assertThat(client.got())
+                        .containsExactlyInAnyOrderElementsOf(lasts.values()));
+            }
+        }
+    }
+}

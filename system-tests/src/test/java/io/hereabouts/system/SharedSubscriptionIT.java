@@ -1,0 +1,435 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.diagnostics.Disclosure;
+import io.hereabouts.bridge.diagnostics.Explanation;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Background;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Shared subscriptions, of real clients on two edges and more. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SharedSubscriptionIT {
+
+    private static final Duration SOON = Duration.ofMinutes(1);
+    private static final int PER_SECOND = 250;
+    private static final List<String> ENTITIES = GroupMember.entities();
+
+    @TempDir
+    static Path directory;
+
+    private TwoEdges stack;
+    private Started clients = new Started();
+    private MqttTestClient publisher;
+    private int sent;
+
+    @BeforeAll
+    void startStack() throws Exception {
+        stack = new TwoEdges(directory);
+    }
+
+    @AfterAll
+    void stopStack() {
+        stack.close();
+    }
+
+    @BeforeEach
+    void connectPublisher() {
+        clients = new Started();
+        publisher = clients.add(MqttTestClient.connected(stack.west.port(), "publisher"));
+        sent = 0;
+    }
+
+    @AfterEach
+    void disconnectAll() {
+        clients.close();
+    }
+
+    private GroupMember member(Edge edge, String id, long sessionSeconds) {
+        return clients.add(new GroupMember(edge.port(), id, sessionSeconds));
+    }
+
+    /** At a steady rate, in turn about all entities; returns when all are acknowledged. */
+    private void publish(String topic, int count) {
+        List<CompletableFuture<Ack>> acks = new ArrayList<>();
+        long next = System.nanoTime();
+        for (int i = 0; i < count; i++, sent++) {
+            String entity = ENTITIES.get(sent % ENTITIES.size());
+            acks.add(publisher.publishAsync(topic, 1, String.valueOf(sent), entity));
+            next += TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
+            LockSupport.parkNanos(next - System.nanoTime());
+        }
+        acks.forEach(ack -> assertThat(ack.join()).isEqualTo(Ack.SUCCESS));
+    }
+
+    private void assertNothingMissing(String neighborhoodId, List<GroupMember> members) {
+        await().atMost(SOON).untilAsserted(() -> assertThat(GroupMember.missing(neighborhoodId, sent, members))
+                .isEmpty());
+    }
+
+    @Test
+    void shouldDeliverEachToOneMemberWhileMembersComeAndGo() throws Exception {
+        double before = stack.count("hereabouts.edge.rerouted");
+        GroupMember east1 =
+                member(stack.east, "come-east-1", 0).subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared");
+        GroupMember east2 =
+                member(stack.east, "come-east-2", 0).subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared");
+        GroupMember west1 = member(stack.west, "come-west-1", 0)
+                .subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared")
+                .subscribe("come/#", 1, GroupMember.ELSEWHERE, "own");
+        publish("come/a", 200);
+        CompletableFuture<Void> leaves = Background.run(() -> east2.unsubscribe("$share/g/come/#"));
+        publish("come/a", 100);
+        leaves.get();
+        GroupMember west2 =
+                member(stack.west, "come-west-2", 0).subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared");
+        publish("come/b", 100);
+        CompletableFuture<Void> returns =
+                Background.run(() -> east2.subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared"));
+        publish("come/b", 100);
+        returns.get();
+        CompletableFuture<Void> ends = Background.run(west2::disconnect);
+        publish("come/a", 200);
+        ends.get();
+
+        List<GroupMember> all = List.of(east1, east2, west1, west2);
+        assertNothingMissing("shared", all);
+        assertThat(all).allSatisfy(m -> assertThat(m.numbers("shared")).hasSizeGreaterThan(20));
+        Set<Integer> leavers = new HashSet<>(west2.numbers("shared"));
+        assertThat(GroupMember.duplicates("shared", all))
+                .as("what a member that disconnected had not acknowledged")
+                .hasSizeLessThan(20)
+                .allMatch(leavers::contains);
+        int disorder = all.stream().mapToInt(m -> m.outOfOrder("shared")).sum();
+        assertThat(disorder)
+                .as("only what was rerouted may come behind later ones")
+                .isLessThanOrEqualTo((int) (stack.count("hereabouts.edge.rerouted") - before));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(west1.numbers("own")).hasSize(sent));
+        assertThat(west1.numbers("own")).doesNotHaveDuplicates();
+        assertThat(west1.outOfOrder("own")).isZero();
+    }
+
+    @Test
+    void shouldLoseNothingWhenTheLastMemberOfAnEdgeLeaves() throws Exception {
+        GroupMember stays =
+                member(stack.east, "last-stays", 0).subscribe("$share/g/last", 1, GroupMember.ELSEWHERE, "shared");
+        List<GroupMember> all = new ArrayList<>(List.of(stays));
+        Set<Integer> leavers = new HashSet<>();
+        for (int round = 0; round < 4; round++) {
+            GroupMember leaves = member(stack.west, "last-leaves-" + round, 0)
+                    .subscribe("$share/g/last", 1, GroupMember.ELSEWHERE, "shared");
+            all.add(leaves);
+            publish("last", 60);
+            boolean unsubscribes = round % 2 == 0;
+            CompletableFuture<Void> ends =
+                    Background.run(unsubscribes ? () -> leaves.unsubscribe("$share/g/last") : leaves::disconnect);
+            publish("last", 60);
+            ends.get();
+            assertThat(leaves.numbers("shared")).isNotEmpty();
+        }
+        assertNothingMissing("shared", all);
+        all.subList(1, all.size()).forEach(m -> leavers.addAll(m.numbers("shared")));
+        assertThat(GroupMember.duplicates("shared", all)).hasSizeLessThan(20).allMatch(leavers::contains);
+    }
+
+    /** On its own edge and then on another. Only what it had not acknowledged is duplicated. */
+    @Test
+    void shouldLoseNothingWhenAMemberIsTakenOver() throws Exception {
+        GroupMember stays =
+                member(stack.west, "over-stays", 0).subscribe("$share/g/over", 1, GroupMember.ELSEWHERE, "shared");
+        GroupMember first =
+                member(stack.east, "over-taken", 3_600).subscribe("$share/g/over", 1, GroupMember.ELSEWHERE, "shared");
+        publish("over", 60);
+        CompletableFuture<GroupMember> here = Background.supply(() -> member(stack.east, "over-taken", 3_600));
+        publish("over", 120);
+        GroupMember second = here.get();
+        publish("over", 60);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> !second.numbers("shared").isEmpty());
+        CompletableFuture<GroupMember> there = Background.supply(() ->
+                member(stack.west, "over-taken", 0).subscribe("$share/g/over", 1, GroupMember.ELSEWHERE, "shared"));
+        publish("over", 120);
+        GroupMember third = there.get();
+        publish("over", 60);
+
+        List<GroupMember> all = List.of(stays, first, second, third);
+        assertNothingMissing("shared", all);
+        assertThat(all).allSatisfy(m -> assertThat(m.numbers("shared")).isNotEmpty());
+        Set<Integer> taken = new HashSet<>(first.numbers("shared"));
+        taken.addAll(second.numbers("shared"));
+        assertThat(GroupMember.duplicates("shared", all)).allMatch(taken::contains);
+    }
+
+    @Test
+    void shouldLoseNothingWhenAnEdgeStops() throws Exception {
+        Edge north = stack.edge("north", stack.kafka);
+        GroupMember there =
+                member(north, "stop-there", 3_600).subscribe("$share/g/stop", 1, GroupMember.ELSEWHERE, "shared");
+        GroupMember here =
+                member(stack.west, "stop-here", 0).subscribe("$share/g/stop", 1, GroupMember.ELSEWHERE, "shared");
+        publish("stop", 100);
+        CompletableFuture<Void> stops = Background.run(north::close);
+        publish("stop", 500);
+        stops.get();
+        // what it had not acknowledged is in its session
+        GroupMember moved = member(stack.east, "stop-there", 0);
+        assertNothingMissing("shared", List.of(there, here, moved));
+        assertThat(there.numbers("shared")).isNotEmpty();
+        Set<Integer> gone = new HashSet<>(there.numbers("shared"));
+        assertThat(GroupMember.duplicates("shared", List.of(there, here, moved)))
+                .allMatch(gone::contains);
+    }
+
+    @Test
+    void shouldQueueForOfflineMembersWhenNoMemberIsConnected() {
+        GroupMember east =
+                member(stack.east, "away-east", 3_600).subscribe("$share/g/away", 1, GroupMember.ELSEWHERE, "shared");
+        GroupMember west =
+                member(stack.west, "away-west", 3_600).subscribe("$share/g/away", 1, GroupMember.ELSEWHERE, "shared");
+        east.disconnect();
+        await().atMost(SOON).until(() -> !east.client.isConnected());
+        west.awaitAllOfARound(() -> {
+            int from = sent;
+            publish("away", ENTITIES.size());
+            return IntStream.range(from, sent).boxed().toList();
+        });
+        west.disconnect();
+        publish("away", 100);
+        east.connect();
+        west.connect();
+        assertNothingMissing("shared", List.of(east, west));
+        assertThat(GroupMember.duplicates("shared", List.of(east, west))).isEmpty();
+    }
+
+    @Test
+    void shouldFollowTheRulesOfMqttForSharedSubscriptions() throws Exception {
+        assertThat(publisher.publishAsync("rules", 1, "0", ENTITIES.get(0)).join())
+                .isEqualTo(Ack.SUCCESS);
+        retain("rules", "1", ENTITIES.get(1));
+        GroupMember member = member(stack.east, "rules-member", 0);
+        member.subscribe("$share/g/rules", 0, GroupMember.ELSEWHERE, "shared");
+        GroupMember witness =
+                member(stack.east, "rules-witness", 0).subscribe("rules", 1, GroupMember.ELSEWHERE, "own");
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(witness.numbers("own")).containsExactly(1));
+        assertThat(publisher.publishAsync("rules", 1, "2", ENTITIES.get(0)).join())
+                .isEqualTo(Ack.SUCCESS);
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(member.numbers("shared")).isNotEmpty());
+        assertThat(member.numbers("shared")).as("nothing that is retained").containsExactly(2);
+        assertThat(member.client.received().element().getQos()).isEqualTo(MqttQos.AT_MOST_ONCE);
+        assertThat(member.client.received().element().getTopic()).hasToString("rules");
+
+        member.unsubscribe("$share/g/rules");
+        assertThat(publisher.publishAsync("rules", 1, "3", ENTITIES.get(0)).join())
+                .isEqualTo(Ack.SUCCESS);
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(witness.numbers("own")).contains(3));
+        assertThat(member.numbers("shared")).containsExactly(2);
+        await().atMost(SOON).untilAsserted(() -> assertThat(
+                        CompactedView.sessions(stack.kafka, stack.topics, SessionKey.SUBSCRIPTION_PREFIX))
+                .noneMatch(key -> key.contains("rules-member")));
+    }
+
+    private void retain(String topic, String payload, String entity) {
+        GroupMember retains = member(stack.west, "retains", 0);
+        retains.client
+                .blocking()
+                .publish(MqttPackets.message(topic, MqttQos.AT_LEAST_ONCE, payload, "entity", entity)
+                        .extend()
+                        .retain(true)
+                        .build());
+    }
+
+    @Test
+    void shouldSharePublicationsAcrossEdgesWithoutANeighborhood() {
+        List<MqttTestClient> members = Stream.of(
+                        member(stack.east, "work-1", 0),
+                        member(stack.east, "work-2", 0),
+                        member(stack.west, "work-3", 0))
+                .map(member -> member.client)
+                .toList();
+        members.forEach(member -> member.subscribe("$share/g/work/#", MqttQos.AT_LEAST_ONCE));
+
+        for (int i = 0; i < 100; i++) {
+            publisher.publish("work/a", MqttQos.AT_LEAST_ONCE, String.valueOf(i), "entity", "any/" + i);
+        }
+
+        await().untilAsserted(() -> assertThat(members.stream()
+                        .flatMap(member -> member.received().stream())
+                        .map(GroupMember::number))
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(0, 100).boxed().toList()));
+        assertThat(members).allSatisfy(member -> assertThat(member.received()).isNotEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "$share/g/"})
+    void shouldDeliverWhatIsPublishedOnTheSubackOfAPlainSubscription(String share) {
+        MqttTestClient subscriber = member(stack.east, "new-topics", 0).client;
+        List<String> topics = IntStream.range(0, 50)
+                .mapToObj(i -> "new/" + share.length() + "/" + i)
+                .toList();
+
+        for (String topic : topics) {
+            subscriber.subscribe(share + topic, MqttQos.AT_LEAST_ONCE);
+            publisher.publish(topic, MqttQos.AT_LEAST_ONCE, topic, "entity", ENTITIES.get(0));
+        }
+
+        await().untilAsserted(() -> assertThat(subscriber.payloads()).isEqualTo(topics));
+    }
+
+    @Test
+    void shouldNotDeliverAboveTheQosThatHivemqGrantsAPlainGroup() {
+        MqttTestClient subscriber = member(stack.east, "downgraded", 0).client;
+        assertThat(subscriber.subscribeAsync("$share/g/downgraded", 2).join()).isEqualTo(Ack.granted(1));
+
+        publisher.publish("downgraded", MqttQos.EXACTLY_ONCE, "0", "entity", ENTITIES.get(0));
+
+        await().untilAsserted(() -> assertThat(subscriber.received())
+                .singleElement()
+                .matches(each -> each.getQos() == MqttQos.AT_LEAST_ONCE));
+    }
+
+    @Test
+    void shouldLetHivemqShareWhatIsPlain() {
+        GroupMember one = member(stack.west, "plain-1", 0);
+        GroupMember two = member(stack.west, "plain-2", 0);
+        for (GroupMember each : List.of(one, two)) {
+            each.client.subscribe("$share/g/plain", MqttQos.AT_LEAST_ONCE);
+        }
+        for (int i = 0; i < 50; i++) {
+            assertThat(publisher.publishAsync("plain", 1, String.valueOf(i)).join())
+                    .isEqualTo(Ack.SUCCESS);
+        }
+        await().atMost(SOON)
+                .until(() ->
+                        one.client.received().size() + two.client.received().size() == 50);
+        Set<Integer> numbers = new HashSet<>();
+        one.client.received().forEach(p -> numbers.add(GroupMember.number(p)));
+        two.client.received().forEach(p -> numbers.add(GroupMember.number(p)));
+        assertThat(numbers).hasSize(50);
+        assertThat(one.client.received()).isNotEmpty();
+        assertThat(two.client.received()).isNotEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldShareWithMosquittoAndReportStatusAndExplainIt() throws Exception {
+        Process mosquitto = clients.add(new Running(new ProcessBuilder(
+                                "stdbuf",
+                                "-oL",
+                                "mosquitto_sub",
+                                "-V",
+                                "5",
+                                "-p",
+                                String.valueOf(stack.east.port()),
+                                "-i",
+                                "mosquitto",
+                                "-q",
+                                "1",
+                                "-t",
+                                "$share/g/real/#",
+                                "-t",
+                                "$hereabouts/neighborhoods/#",
+                                "-F",
+                                "%t %p",
+                                "-d",
+                                "-D",
+                                "subscribe",
+                                "user-property",
+                                "neighborhood",
+                                GroupMember.ELSEWHERE,
+                                "-D",
+                                "subscribe",
+                                "user-property",
+                                "neighborhood-id",
+                                "real")
+                        .redirectErrorStream(true)
+                        .start()))
+                .process();
+        List<String> lines = new CopyOnWriteArrayList<>();
+        var unused = Background.run(() -> mosquitto.inputReader().lines().forEach(lines::add));
+        await().atMost(SOON).until(() -> lines.stream().anyMatch(line -> line.startsWith("Subscribed")));
+        GroupMember member =
+                member(stack.west, "real-west", 0).subscribe("$share/g/real/#", 1, GroupMember.ELSEWHERE, "real");
+        publish("real/x", 100);
+        await().atMost(SOON)
+                .until(() -> numbersOf(lines).size() + member.numbers("real").size() >= sent);
+        assertThat(numbersOf(lines)).isNotEmpty().doesNotContainAnyElementsOf(member.numbers("real"));
+        assertThat(lines).anyMatch(line -> line.startsWith("$hereabouts/neighborhoods/real {\"neighborhood\""));
+
+        int east = 0;
+        for (String entity : ENTITIES) {
+            boolean explained = explains("mosquitto", entity);
+            assertThat(explains("real-west", entity)).isNotEqualTo(explained);
+            assertThat(numbersOf(lines).contains(ENTITIES.indexOf(entity))).isEqualTo(explained);
+            east += explained ? 1 : 0;
+        }
+        assertThat(east).isPositive();
+    }
+
+    private boolean explains(String client, String entity) throws Exception {
+        List<Explanation.Path> paths = Explanation.of(
+                new Explanation.Stack(stack.kafka, stack.topics, Duration.ofSeconds(30)),
+                client,
+                EntityId.of(entity),
+                TopicName.parse("real/x"),
+                Clock.systemUTC(),
+                Disclosure.ALL);
+        assertThat(paths).hasSize(1);
+        return paths.get(0).steps().stream()
+                .filter(step -> step.text().contains("of group g"))
+                .findFirst()
+                .orElseThrow()
+                .holds();
+    }
+
+    private static List<Integer> numbersOf(List<String> lines) {
+        return lines.stream()
+                .filter(line -> line.startsWith("real/x "))
+                .map(line -> Integer.parseInt(line.substring("real/x ".length())))
+                .toList();
+    }
+
+    /** Ends with the test. */
+    private record Running(Process process) implements AutoCloseable {
+        @Override
+        public void close() {
+            process.destroyForcibly();
+        }
+    }
+}

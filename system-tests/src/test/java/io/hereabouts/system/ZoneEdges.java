@@ -1,0 +1,160 @@
+package io.hereabouts.system;
+
+import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.GeometryFactory;
+
+/**
+ * A stack with the edge east in this process, and the edge west in a process of its own. Their world is a zone with the
+ * sensors {@code sensor/0} and so on in it; {@code sensor/out} and, at first, {@code sensor/mover} are outside.
+ */
+final class ZoneEdges implements AutoCloseable {
+
+    /** How many sensors are in the zone and stay there. */
+    static final int SENSORS = 4;
+
+    /** The neighborhood of all sensors in the zone. */
+    static final String IN_ZONE = "{\"stages\":[{\"references\":[\"zone/1\"],\"categories\":[\"sensor\"]}]}";
+
+    private static final GeometryFactory GEOMETRY = new GeometryFactory();
+
+    private final Started started = new Started();
+    private final TestKafka broker = started.add(TestKafka.shared());
+    private final AtomicInteger clients = new AtomicInteger();
+    private final Path westDirectory;
+    private final EmbeddedStack stack;
+    private final WorldTarget world;
+    private ChildProcess west;
+    private int westPort;
+
+    ZoneEdges(Path directory) throws Exception {
+        westDirectory = directory.resolve("west");
+        try {
+            StackSettings settings = Settings.load(
+                    Optional.empty(),
+                    Map.of(
+                            "data",
+                            directory.resolve("all").toString(),
+                            "kafka.bootstrap-servers",
+                            broker.bootstrapServers(),
+                            "topics.prefix",
+                            broker.prefix(),
+                            "mqtt.port",
+                            "0"),
+                    Map.of());
+            stack = started.add(EmbeddedStack.launch(settings, new SimpleMeterRegistry(), entities()));
+            world = started.add(WorldTarget.open(settings, stack.wiring()));
+            west = startWest();
+        } catch (Exception e) {
+            started.close();
+            throw e;
+        }
+    }
+
+    private static List<PhysicalEntity> entities() {
+        List<PhysicalEntity> entities = new ArrayList<>();
+        entities.add(entity("zone/1", "zone", new Envelope(13, 14, 52, 53)));
+        entities.add(sensor("sensor/out", false));
+        entities.add(sensor("sensor/mover", false));
+        for (int i = 0; i < SENSORS; i++) {
+            entities.add(sensor("sensor/" + i, true));
+        }
+        return entities;
+    }
+
+    private static PhysicalEntity sensor(String id, boolean inside) {
+        return entity(id, "sensor", new Envelope(new Coordinate(inside ? 13.5 : 15.5, 52.5)));
+    }
+
+    private static PhysicalEntity entity(String id, String category, Envelope place) {
+        return new PhysicalEntity(
+                EntityId.of(id), GEOMETRY.toGeometry(place), new TreeSet<>(List.of(Category.of(category))));
+    }
+
+    private ChildProcess startWest() throws Exception {
+        ChildProcess process = started.add(ComponentMain.start(
+                "edge",
+                Map.of(
+                        "data",
+                        westDirectory.toString(),
+                        "edge.id",
+                        "west",
+                        "mqtt.port",
+                        "0",
+                        "kafka.bootstrap-servers",
+                        broker.bootstrapServers(),
+                        "topics.prefix",
+                        broker.prefix())));
+        westPort = process.port("mqtt");
+        return process;
+    }
+
+    /** SIGKILL. */
+    void killWest() {
+        west.kill();
+    }
+
+    /** Starts it with the data that it had, on another port. */
+    void restartWest() throws Exception {
+        west = startWest();
+    }
+
+    int westPort() {
+        return westPort;
+    }
+
+    /** A new client of the edge in this process. */
+    RetainedClient east() {
+        return new RetainedClient(stack.mqttPort(), "east-" + clients.incrementAndGet());
+    }
+
+    /** A new client of the edge in a process of its own. */
+    RetainedClient west() {
+        return new RetainedClient(westPort, "west-" + clients.incrementAndGet());
+    }
+
+    /** Puts {@code sensor/mover} into the zone or out of it. */
+    void move(boolean inside) throws Exception {
+        world.upsert(sensor("sensor/mover", inside));
+        world.finish();
+    }
+
+    /** Whether the records of what is retained under this topic name about this entity have a value, in their order. */
+    List<Boolean> retained(String topic, String entity) {
+        String key = new String(new RetainedKey(topic, entity).bytes(), StandardCharsets.UTF_8);
+        return TopicValues.of(stack.wiring().kafka(), stack.wiring().topics().retained())
+                .getOrDefault(key, List.of());
+    }
+
+    /** The same of all publications, for each entity. */
+    Collection<List<Boolean>> publications() {
+        return TopicValues.of(stack.wiring().kafka(), stack.wiring().topics().publications())
+                .values();
+    }
+
+    @Override
+    public void close() {
+        started.close();
+    }
+}
