@@ -44,8 +44,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
     /** Visible to tests, which keep its thread busy. */
     final EdgeRuntime runtime;
 
-    /** Visible to tests, which check that it stores nothing. */
-    final EmbeddedBroker hivemq;
+    private final EmbeddedBroker hivemq;
 
     private final ClientReports clients;
     private final EdgeRoutes routes;
@@ -145,6 +144,11 @@ public final class Edge implements AutoCloseable, HealthCheck {
     /** The port that each listener is bound to. */
     public Map<MqttListener, Integer> ports() {
         return hivemq.ports();
+    }
+
+    /** The HiveMQ that serves this edge's listeners. */
+    public EmbeddedBroker hivemq() {
+        return hivemq;
     }
 
     /** See {@link ClientReports#served}. */

@@ -85,7 +85,7 @@ class EdgeFailureIT {
         stack.client(edge, "any");
 
         assertDeadWhileBlocked("the edge loop", edge.runtime.loop());
-        assertDeadWhileBlocked("an MQTT event loop", Channels.anyEventLoop(edge.hivemq));
+        assertDeadWhileBlocked("an MQTT event loop", Channels.anyEventLoop(edge.hivemq()));
     }
 
     private void assertDeadWhileBlocked(String name, Executor thread) {

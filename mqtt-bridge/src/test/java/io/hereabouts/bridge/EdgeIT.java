@@ -16,12 +16,9 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
-import io.hereabouts.testkit.process.Background;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.Semaphore;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +53,7 @@ class EdgeIT {
         }
     }
 
-    /** As applications do in which the view of a map moves: HiveMQ begins with the second before the first is answered. */
+    /** As applications do in which the view of a map moves. */
     @Test
     void shouldServeSubscriptionsThatFollowAnUnsubscribeWithoutAWait() throws Exception {
         String other = descriptor("zone/2");
@@ -144,7 +141,7 @@ class EdgeIT {
         }
     }
 
-    /** MQTT 5.0 §4.7.2, which HiveMQ's own topic tree does not keep. */
+    /** MQTT 5.0 §4.7.2. */
     @Test
     void shouldKeepTopicsThatBeginWithDollarFromWildcards() throws Exception {
         NeighborhoodId zone = neighborhood(ZONE);
@@ -192,44 +189,19 @@ class EdgeIT {
     }
 
     @Test
-    void shouldReportWhatASubscriptionWaitsFor() {
+    @Tag("slow")
+    void shouldReportWhatARestoredSubscriptionWaitsFor() {
         try (EdgeStack stack = new EdgeStack();
                 ScriptedPipeline pipeline = stack.pipeline()) {
+            try (Edge before = stack.edge("e1")) {
+                MqttTestClient.create(before.port(), "c").startSession(600).subscribe("t", MqttQos.AT_LEAST_ONCE);
+            }
             pipeline.sendApplied = false;
             Edge edge = stack.edge("e1");
-            stack.client(edge, "c").subscribe("t", MqttQos.AT_LEAST_ONCE);
             await().untilAsserted(() ->
                     assertThat(waitingFor(edge)).isEqualTo("the router has not applied partitions [0, 1, 2]"));
             pipeline.sendApplied = true;
             await().untilAsserted(() -> assertThat(waitingFor(edge)).isEqualTo("nothing"));
-        }
-    }
-
-    /** As an extension of HiveMQ, the edge shares its JVM with code that it does not know. */
-    @Test
-    void shouldTakeOverASessionWhileTheCommonPoolIsBusy() {
-        int threads = ForkJoinPool.getCommonPoolParallelism();
-        Semaphore busy = new Semaphore(0);
-        try (EdgeStack stack = new EdgeStack()) {
-            stack.pipeline();
-            int port = stack.edge("e").port();
-            try (MqttTestClient first = MqttTestClient.create(port, "c");
-                    MqttTestClient again = MqttTestClient.create(port, "c")) {
-                first.startSession(600).subscribe("t", MqttQos.AT_LEAST_ONCE);
-                try {
-                    for (int i = 0; i < threads; i++) {
-                        ForkJoinPool.commonPool().execute(busy::acquireUninterruptibly);
-                    }
-                    await().until(() -> busy.getQueueLength() == threads);
-
-                    assertThat(Background.supply(() -> again.resumeSession(600)))
-                            .succeedsWithin(Duration.ofSeconds(10))
-                            .as("Session Present")
-                            .isEqualTo(true);
-                } finally {
-                    busy.release(threads);
-                }
-            }
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.bridge.config.SecuritySettings;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.topic.TopicFilter;
@@ -16,14 +17,15 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.Framing;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,14 +70,15 @@ class EdgeStartIT {
 
     @Test
     void shouldLeaveNoLeaseAfterAFailedStart(@TempDir Path directory) throws Exception {
-        // HiveMQ cannot make its directories in a file, which is noticed after the lease is taken
-        Files.createFile(directory.resolve("mqtt"));
+        // The security file is read after the lease is taken.
+        Path invalid = Files.writeString(directory.resolve("security.yaml"), "no: such key");
+        var security = Optional.of(new SecuritySettings(invalid, Duration.ofSeconds(1), false));
         try (EdgeStack stack = new EdgeStack();
                 TopicAdmin admin = new TopicAdmin(stack.kafka, stack.topics)) {
             EdgeId edge = EdgeId.of("e");
             String deliveries = stack.topics.deliveries(edge);
 
-            assertThatThrownBy(() -> stack.persistentEdge(directory)).isInstanceOf(UncheckedIOException.class);
+            assertThatThrownBy(() -> stack.edge("e", b -> b.security(security))).hasMessageContaining("security.yaml");
             assertThat(stack.table(stack.topics.edges())).isEmpty();
             await().until(() -> admin.partitionsOf(deliveries).isEmpty());
         }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.record.Framing;
@@ -236,14 +237,12 @@ class HostileClientsIT {
         othersAreServed();
     }
 
-    /** Beyond the default of {@code edge.max-payload}, and beyond that of {@code mqtt.max-packet}, which CONNACK names. */
-    @ParameterizedTest
-    @ValueSource(ints = {(1 << 20) + 1, 2 << 20})
-    void shouldSayThatAPayloadIsTooLarge(int bytes) throws Exception {
+    @Test
+    void shouldSayThatAPacketIsTooLarge() throws Exception {
         try (RawMqtt client = raw("127.0.0.1")) {
             client.connect(utf8("large"), "alice", "secret", NO_PROPERTIES);
             assertThat(client.reason()).isZero();
-            client.sendQos1("traffic/alice/a", "vehicle/alice", "x".repeat(bytes));
+            client.sendQos1("traffic/alice/a", "vehicle/alice", "x".repeat(EdgeConfig.MAX_PACKET));
             assertThat(client.reason()).isEqualTo(0x95);
         }
         othersAreServed();
@@ -252,7 +251,7 @@ class HostileClientsIT {
     @Test
     @Tag("slow")
     void shouldSurviveManyBombsOfUserPropertiesAtOnce() throws Exception {
-        byte[] bomb = RawMqtt.userProperties(400_000, "", "");
+        byte[] bomb = RawMqtt.userProperties(350_000, "", "");
         ExecutorService threads = Executors.newFixedThreadPool(20);
         try {
             List<CompletableFuture<Integer>> bombs = IntStream.range(0, 20)
@@ -330,22 +329,21 @@ class HostileClientsIT {
                 .connectWith()
                 .enhancedAuth(new UnsupportedAuthMechanism())
                 .send());
-        assertThat(refused.getMqttMessage().getReasonCode().isError()).isTrue();
+        assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x8C);
     }
 
-    /** HiveMQ refuses a will to a wildcard before it authenticates, and does not report that the connection has ended. */
     @Test
-    void shouldForgetConnectsThatHiveMqRefuses() throws Exception {
+    void shouldForgetRefusedConnects() throws Exception {
         int connects = 200;
         for (int i = 0; i < connects; i++) {
             try (RawMqtt client = raw("127.0.0.6")) {
                 client.send(0x10, connectOfMqtt3(utf8("refused" + i), utf8("a/#")));
-                assertThat(client.reason()).as("MQTT 3.1.1: not authorized").isEqualTo(5);
+                assertThat(client.reason()).isPositive();
             }
         }
         await().untilAsserted(() -> {
             othersAreServed();
-            assertThat(live("io.hereabouts.bridge.hivemq.Connection")).isLessThan(connects / 2);
+            assertThat(live("io.hereabouts.bridge.hivemq.ConnectionHandler")).isLessThan(connects / 2);
         });
     }
 

@@ -16,7 +16,10 @@ import io.hereabouts.bridge.config.Listeners.Store;
 import io.hereabouts.runtime.settings.StackSettings.ClientCertificate;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +83,31 @@ class ListenersIT {
                     .untilAsserted(
                             () -> MqttTestClient.connected(edge.port(), "third").disconnect());
             second.disconnect();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldUseARenewedCertificateWithoutARestart(@TempDir Path before, @TempDir Path after) throws Exception {
+        TestKeys oldKeys = new TestKeys(before);
+        TestKeys newKeys = new TestKeys(after);
+        Store served = oldKeys.make("localhost");
+        Store renewed = newKeys.make("localhost");
+        Store trustsRenewed = newKeys.trusting("trust", renewed);
+        var tls = new Listeners.Tls(served, TestKeys.PASSWORD, Optional.empty(), ClientCertificate.NONE);
+        var listeners = new Listeners("localhost", Map.of(MqttListener.TLS, 0), "/mqtt", Optional.of(tls), 0, false);
+        try (EdgeStack stack = new EdgeStack()) {
+            int port = stack.edge("e", config -> config.listen(listeners)).port();
+            assertThatThrownBy(client(port, trustsRenewed, null)::connect)
+                    .isInstanceOf(ConnectionFailedException.class);
+
+            Files.copy(renewed.file(), served.file(), StandardCopyOption.REPLACE_EXISTING);
+
+            await().atMost(Duration.ofSeconds(60))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .ignoreExceptions()
+                    .untilAsserted(
+                            () -> client(port, trustsRenewed, null).connect().disconnect());
         }
     }
 }

@@ -11,7 +11,6 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubRecException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
-import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAck;
 import com.hivemq.client.mqtt.mqtt5.message.publish.pubrec.Mqtt5PubRec;
@@ -22,6 +21,7 @@ import io.hereabouts.bridge.ScriptedPipeline.Refusal;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.charset.StandardCharsets;
@@ -122,8 +122,8 @@ class RefusalsIT {
                         0x8F,
                         "10001 levels, the limit is 900",
                         new String[] {"neighborhood", good}),
-                Arguments.of("hidden topic", "$hereabouts/n/x/a", 0x8F, "internal", new String[0]),
-                Arguments.of("shared hidden topic", "$share/g/$hereabouts/#", 0x8F, "internal", new String[0]),
+                Arguments.of("reserved topic", "$hereabouts/n/x/a", 0x8F, "internal", new String[0]),
+                Arguments.of("shared reserved topic", "$share/g/$hereabouts/#", 0x8F, "internal", new String[0]),
                 Arguments.of("unknown reference", "a", 0x83, "no entity zone/unknown", new String[] {
                     "neighborhood", UNKNOWN_REFERENCE
                 }));
@@ -142,7 +142,7 @@ class RefusalsIT {
         assertThat(suback.getReasonCodes().get(0).getCode()).isEqualTo(code);
         assertThat(suback.getReasonString().orElseThrow().toString()).contains(reason);
         assertThat(client.isConnected()).isTrue();
-        assertThat(EdgeStack.stored("subscriber")).isEmpty();
+        assertThat(EDGE.subscriptions("subscriber")).isEmpty();
         await().untilAsserted(() -> {
             assertThat(STACK.table(STACK.topics.interests())).isEqualTo(interests);
             assertThat(STACK.subscriptions()).isEmpty();
@@ -150,7 +150,7 @@ class RefusalsIT {
         client.close();
     }
 
-    /** HiveMQ joins the reasons of all topic filters, and sends nothing if that becomes too long. */
+    /** The reasons of all topic filters must fit into one reason string. */
     @Test
     void shouldAnswerASubscribeOfManyFiltersThatAreAllRefused() {
         MqttTestClient client = STACK.client(EDGE, "many");
@@ -204,30 +204,6 @@ class RefusalsIT {
         client.close();
     }
 
-    static Stream<Arguments> disconnects() {
-        return Stream.of(
-                Arguments.of(
-                        "too large",
-                        0x95,
-                        "1001 bytes",
-                        MqttPackets.message("a", MqttQos.AT_LEAST_ONCE, "x".repeat(1_001), "entity", "known")),
-                Arguments.of(
-                        "too large with its user properties",
-                        0x95,
-                        "payload, topic and properties",
-                        MqttPackets.message("a", MqttQos.AT_LEAST_ONCE, "x", properties(40))),
-                Arguments.of(
-                        "$ topic",
-                        0x82,
-                        "'$'",
-                        MqttPackets.message("$hereabouts/n/x", MqttQos.AT_LEAST_ONCE, "x", "entity", "known")),
-                Arguments.of(
-                        "$ topic without entity",
-                        0x82,
-                        "'$'",
-                        MqttPackets.message("$hereabouts/n/x", MqttQos.AT_LEAST_ONCE, "x")));
-    }
-
     private static Mqtt5Publish retained(MqttQos qos, String payload) {
         return MqttPackets.message("a", qos, payload, "entity", "known")
                 .extend()
@@ -253,37 +229,14 @@ class RefusalsIT {
         assertThat(STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "retained_full"))
                 .isGreaterThanOrEqualTo(2);
 
-        Mqtt5Publish bridged = MqttPackets.message("bridged", MqttQos.AT_LEAST_ONCE, "x");
-        client.blocking().publish(bridged);
+        Mqtt5Publish plain = MqttPackets.message("plain", MqttQos.AT_LEAST_ONCE, "x");
+        client.blocking().publish(plain);
         Mqtt5PubAck without = catchThrowableOfType(Mqtt5PubAckException.class, () -> client.blocking()
-                        .publish(bridged.extend().retain(true).build()))
+                        .publish(plain.extend().retain(true).build()))
                 .getMqttMessage();
         assertThat(without.getReasonCode().getCode()).as("without entity").isEqualTo(0x97);
         assertThat(without.getReasonString().orElseThrow().toString()).contains("edge.retained-bytes");
         client.close();
-    }
-
-    private static String[] properties(int large) {
-        List<String> all = new ArrayList<>(List.of("entity", "known"));
-        for (int i = 0; i < large; i++) {
-            all.addAll(List.of("k" + i, "v".repeat(60_000)));
-        }
-        return all.toArray(new String[0]);
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("disconnects")
-    void shouldDisconnectWhereOnlyADisconnectCanGiveTheReason(
-            String name, int code, String reason, Mqtt5Publish publish) {
-        MqttTestClient client = STACK.client(EDGE, "publisher");
-        int before = STACK.records(STACK.topics.publications()).size();
-        Throwable failure =
-                catchThrowableOfType(Throwable.class, () -> client.blocking().publish(publish));
-        assertThat(failure).as("no success").isNotNull();
-        Mqtt5Disconnect disconnect = client.awaitDisconnect();
-        assertThat(disconnect.getReasonCode().getCode()).isEqualTo(code);
-        assertThat(disconnect.getReasonString().orElseThrow().toString()).contains(reason);
-        assertThat(STACK.records(STACK.topics.publications())).hasSize(before);
     }
 
     static Stream<Arguments> wills() {
@@ -295,14 +248,12 @@ class RefusalsIT {
                 Arguments.of(
                         "will_unknown_entity", 0x83, "no entity other", "a", "x", false, new String[] {"entity", "other"
                         }),
-                Arguments.of("will_too_large", 0x95, "1001 bytes", "a", "x".repeat(1_001), false, new String[] {
-                    "entity", "known"
-                }),
                 Arguments.of("will_retained_full", 0x97, "edge.retained-bytes", "a", "x", true, new String[] {
                     "entity", "known"
                 }),
-                Arguments.of("will_on_dollar_topic", 0x90, "'$'", "$a", "x", false, new String[] {"entity", "known"}),
-                Arguments.of("will_on_dollar_topic", 0x90, "'$'", "$SYS/a", "x", false, new String[0]));
+                Arguments.of("will_dollar_topic", 0x90, "'$'", "$a", "x", false, new String[] {"entity", "known"}),
+                Arguments.of(
+                        "will_dollar_topic", 0x90, "'$'", "$hereabouts/neighborhoods/here", "x", false, new String[0]));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -334,30 +285,17 @@ class RefusalsIT {
     }
 
     @Test
-    void shouldRefuseAWillOnATopicOfTheEdgesOwn() {
-        MqttTestClient client = MqttTestClient.create(EDGE.port(), "forger");
-        Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> client.blocking()
-                .connectWith()
-                .willPublish(MqttPackets.message("$hereabouts/neighborhoods/here", MqttQos.AT_LEAST_ONCE, "forged"))
-                .send());
-        assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x90);
-        assertThat(refused.getMqttMessage().getReasonString().orElseThrow().toString())
-                .contains("$hereabouts/");
-    }
-
-    @Test
-    void shouldCountAPublishToATopicThatBeginsWithDollar() {
+    void shouldRefuseAPublishToATopicThatBeginsWithDollar() {
         double before = STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "dollar_topic");
         MqttTestClient client = STACK.client(EDGE, "dollar");
 
-        client.publish("$hereabouts/neighborhoods/here", MqttQos.AT_MOST_ONCE, "forged");
-
-        assertThat(client.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x82);
+        assertThat(client.publishAsync("$hereabouts/neighborhoods/here", 1, "forged")
+                        .join())
+                .isEqualTo(new Ack(0x90, "nobody may publish to topics that begin with '$'"));
         assertThat(STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "dollar_topic"))
                 .isEqualTo(before + 1);
     }
 
-    /** HiveMQ notes packet ids of QoS 2, and answers those past the edge. */
     @Test
     void shouldAcceptAPacketIdAgainInANewSession() throws Exception {
         int before = STACK.records(STACK.topics.publications()).size();
@@ -379,13 +317,9 @@ class RefusalsIT {
     }
 
     static Stream<Arguments> refusedQos2() {
-        return Stream.of(
-                Arguments.of("a", "other", "x", 0x83),
-                Arguments.of("a", "known", "x".repeat(1_001), -1),
-                Arguments.of("$hereabouts/n/x", "known", "x", -1));
+        return Stream.of(Arguments.of("a", "other", "x", 0x83), Arguments.of("$hereabouts/n/x", "known", "x", 0x90));
     }
 
-    /** HiveMQ would answer both, the same again and another under the same packet id, past the edge and with success. */
     @ParameterizedTest(name = "{0} about {1}")
     @MethodSource("refusedQos2")
     void shouldForgetThePacketIdOfARefusedQos2(String topic, String entity, String payload, int code) throws Exception {

@@ -91,11 +91,10 @@ class StatusIT {
         awaitStates(client, "resolved", "incomplete", "resolved");
         assertThat(client.received()).allSatisfy(publish -> {
             assertThat(publish.getTopic().toString()).isEqualTo(HERE);
-            assertThat(publish.getQos()).isEqualTo(QOS_1);
+            assertThat(publish.getQos()).isEqualTo(MqttQos.AT_MOST_ONCE);
             assertThat(propertyValues(publish, "neighborhood-id")).containsExactly("here");
             assertThat(publish.getContentType().orElseThrow().toString()).isEqualTo("application/json");
         });
-        assertThat(stack.count("hereabouts.edge.statuses", "outcome", "sent")).isEqualTo(3);
     }
 
     @Test
@@ -196,6 +195,20 @@ class StatusIT {
                             .getMqttMessage()
                             .getReasonCodes())
                     .containsExactly(Mqtt5SubAckReasonCode.TOPIC_FILTER_INVALID);
+        }
+    }
+
+    @Test
+    void shouldSendTheCurrentStatusToAClientThatReconnects() {
+        MqttTestClient before = MqttTestClient.create(edge.port(), "c").startSession(60);
+        before.subscribe(ALL, QOS_1);
+        before.subscribe("t", QOS_1, "neighborhood", ONE);
+        before.disconnect();
+
+        try (MqttTestClient after = MqttTestClient.create(edge.port(), "c")) {
+            after.resumeSession(0);
+
+            awaitStates(after, "resolved");
         }
     }
 }

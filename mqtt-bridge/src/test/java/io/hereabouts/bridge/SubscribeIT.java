@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
@@ -27,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -81,14 +81,10 @@ class SubscribeIT {
                 client.async().subscribe(MqttPackets.subscription("t/#", QOS_1, "neighborhood", ONE));
         await().until(() -> pipeline.requests.size() >= 3);
         assertThat(suback).as("resolved, repeated, not applied").isNotDone();
-        assertThat(EdgeStack.stored("c")).isEmpty();
+        assertThat(stack.subscriptions()).isEmpty();
         pipeline.sendApplied = true;
         assertThat(suback.join().getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.GRANTED_QOS_1);
-        assertThat(EdgeStack.stored("c"))
-                .singleElement()
-                .asString()
-                .startsWith("$hereabouts/n/")
-                .endsWith("/t/#");
+        assertThat(stack.subscriptions()).hasSize(1);
         client.publish("t/x", QOS_1, "after suback", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("after suback"));
     }
@@ -101,7 +97,7 @@ class SubscribeIT {
         assertThat(suback.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED);
         assertThat(suback.getReasonString().orElseThrow().toString()).contains("the resolver has not answered");
         assertThat(client.isConnected()).isTrue();
-        assertThat(EdgeStack.stored("c")).isEmpty();
+        assertThat(stack.subscriptions()).isEmpty();
         awaitNothingLeft();
     }
 
@@ -109,10 +105,10 @@ class SubscribeIT {
     void shouldNotLetTheKeepAliveRunOutWhileItWaits() {
         pipeline.silentFor.add(N1);
         MqttTestClient client =
-                MqttTestClient.create(edge(Duration.ofSeconds(60)).port(), "c");
-        client.blocking().connectWith().keepAlive(4).send();
+                MqttTestClient.create(edge(Duration.ofSeconds(4)).port(), "c");
+        client.blocking().connectWith().keepAlive(2).send();
         Mqtt5SubAck suback = refused(() -> client.subscribe("t", QOS_1, "neighborhood", ONE));
-        assertThat(suback.getReasonString().orElseThrow().toString()).contains("after 2000 ms");
+        assertThat(suback.getReasonString().orElseThrow().toString()).contains("after 4000 ms");
         assertThat(client.isConnected()).isTrue();
         client.close();
     }
@@ -129,7 +125,7 @@ class SubscribeIT {
         assertThat(suback).isCompletedExceptionally();
         pipeline.silentFor.clear();
         client.connect();
-        assertThat(EdgeStack.stored("c")).isEmpty();
+        assertThat(stack.subscriptions()).isEmpty();
     }
 
     @Test
@@ -191,7 +187,7 @@ class SubscribeIT {
                                 MqttPackets.userProperties("neighborhood-id", "nobody", "neighborhood-id", "one"))
                         .build());
         assertThat(byId.getReasonCodes()).hasSize(2);
-        assertThat(EdgeStack.stored("c")).hasSize(1);
+        assertThat(stack.subscriptions()).hasSize(1);
         await().untilAsserted(
                         () -> assertThat(stack.table(stack.topics.interests())).hasSize(1));
         client.publish("t", QOS_1, "not this", "entity", "a1");
@@ -201,45 +197,24 @@ class SubscribeIT {
         client.subscribe("t", QOS_1);
         client.blocking()
                 .unsubscribe(Mqtt5Unsubscribe.builder().topicFilter("t").build());
-        assertThat(EdgeStack.stored("c")).isEmpty();
+        assertThat(stack.subscriptions()).isEmpty();
         awaitNothingLeft();
     }
 
     @Test
-    void shouldLeaveATopicFilterAtOnceAndAcknowledgeItWhenTheEdgeHasLeftItToo() {
+    void shouldExecuteWhatAClientSendsWithoutWaitingForItsSuback() {
         Edge edge = edge(Duration.ofSeconds(60));
-        MqttTestClient client = stack.client(edge, "c");
-        MqttTestClient publisher = stack.client(edge, "p");
-        client.subscribe("left", QOS_1);
-        client.subscribe("kept", QOS_1);
-        await().until(() -> pipeline.interests().size() == 2);
+        pipeline.sendApplied = false;
+        MqttTestClient client = MqttTestClient.create(edge.port(), "c").startSession(60);
+        var unused = client.subscribeAsync("t", 1);
+        await().until(() -> !pipeline.interests().isEmpty());
+        var acknowledged = client.publishAsync("t", 1, "own");
+        await().until(() -> pipeline.requests.size() >= 3);
+        assertThat(acknowledged).isNotDone();
 
-        CompletableFuture<Void> busy = new CompletableFuture<Void>().orTimeout(30, TimeUnit.SECONDS);
-        edge.runtime.loop().execute(busy::join);
-        CompletableFuture<Mqtt5UnsubAck> unsuback = client.async()
-                .unsubscribe(Mqtt5Unsubscribe.builder().topicFilter("left").build());
-        await().untilAsserted(() -> assertThat(EdgeStack.stored("c")).containsExactly("kept"));
-        publisher.publish("left", QOS_1, "too late");
-        publisher.publish("kept", QOS_1, "plain");
-        await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("plain"));
-        assertThat(unsuback).isNotDone();
+        pipeline.sendApplied = true;
 
-        busy.complete(null);
-        unsuback.join();
-        publisher.publish("left", QOS_1, "too late", "entity", "a1");
-        publisher.publish("kept", QOS_1, "spatial", "entity", "a1");
-        await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("plain", "spatial"));
-        assertThat(stack.count("hereabouts.edge.dropped")).isZero();
-    }
-
-    @Test
-    void shouldNotLetAClientUnsubscribeHiddenTopics() {
-        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
-        client.subscribe("t", QOS_1, "neighborhood", ONE);
-        String hidden = EdgeStack.stored("c").iterator().next();
-        client.blocking()
-                .unsubscribe(Mqtt5Unsubscribe.builder().topicFilter(hidden).build());
-        assertThat(EdgeStack.stored("c")).containsExactly(hidden);
+        await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("own"));
     }
 
     @Test
@@ -354,11 +329,9 @@ class SubscribeIT {
         awaitNothingLeft();
     }
 
-    /** How a session may end without the edge being notified. */
     private enum End {
         BY_ITS_DISCONNECT,
-        BY_A_CLEAN_START,
-        BY_AN_ADMINISTRATOR
+        BY_A_CLEAN_START
     }
 
     @ParameterizedTest
@@ -374,9 +347,6 @@ class SubscribeIT {
                 .disconnectWith()
                 .sessionExpiryInterval(end == End.BY_ITS_DISCONNECT ? 0 : 60)
                 .send();
-        if (end == End.BY_AN_ADMINISTRATOR) {
-            EdgeStack.endSessionOnceOffline("offline");
-        }
         MqttTestClient again = MqttTestClient.create(edge.port(), "offline");
         assertThat(again.blocking()
                         .connectWith()
@@ -390,17 +360,18 @@ class SubscribeIT {
     }
 
     @Test
-    void shouldGrantAPlainSubscriptionThatNoRouterConfirmsAndServeItLater() {
+    void shouldRefuseAPlainSubscriptionThatNoRouterConfirms() {
         pipeline.sendApplied = false;
-        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        Edge edge = edge(Duration.ofSeconds(1));
+        var mqtt3 = Mqtt3Client.builder().serverPort(edge.port()).buildBlocking();
+        mqtt3.connect();
+        var unused = mqtt3.toAsync().subscribeWith().topicFilter("t").send();
 
-        Mqtt5SubAck suback = client.subscribe("t", QOS_1);
+        Mqtt5SubAck suback = refused(() -> stack.client(edge, "c").subscribe("t", QOS_1));
 
-        assertThat(suback.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.GRANTED_QOS_1);
-        assertThat(suback.getReasonString().map(Object::toString)).hasValueSatisfying(reason -> assertThat(reason)
-                .contains("not active yet", "the router has not applied"));
-        client.publish("t", QOS_1, "x", "entity", "a1");
-        await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("x"));
+        assertThat(suback.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED);
+        await("the MQTT 3 client is disconnected").until(() -> !mqtt3.getState().isConnected());
+        awaitNothingLeft();
     }
 
     @Test

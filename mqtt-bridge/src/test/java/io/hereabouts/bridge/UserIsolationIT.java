@@ -185,7 +185,8 @@ class UserIsolationIT {
         MqttTestClient thief = withRoles("thief", "reader").connect();
         String digest = Constraint.of(
                         null, NeighborhoodId.EVERYWHERE, "", null, ContentFilter.compile("topic != ''"), null)
-                .digest();
+                .id()
+                .value();
         for (String name : List.of("billing", "of-member", "billing~" + digest)) {
             assertThat(subscribe(member, "$share/" + name + "/trips/#")).isEqualTo(Ack.SUCCESS);
             assertThat(subscribe(thief, "$share/" + name + "/trips/#").code())

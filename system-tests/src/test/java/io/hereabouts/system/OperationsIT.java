@@ -101,7 +101,7 @@ class OperationsIT {
                 }
                 await().atMost(SOON).untilAsserted(() -> assertThat(
                                 http.get("/health/ready").body())
-                        .contains("Kafka does not answer: publications with an entity are refused"));
+                        .contains("Kafka does not answer: publications are refused"));
                 assertThat(http.status("/health/ready")).isEqualTo(503);
                 assertThat(http.status("/health/live")).isEqualTo(200);
 

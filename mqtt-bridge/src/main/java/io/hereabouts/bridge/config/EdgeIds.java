@@ -29,7 +29,7 @@ final class EdgeIds {
         Path file = directory.resolve("edge-id");
         if (!Files.exists(file)) {
             Files.createDirectories(directory);
-            // moved into place whole: a crash leaves no empty name behind
+            // The file is written under another name and then moved, so that a crash cannot leave an empty id.
             Path fresh = Files.createTempFile(directory, "edge-id", null);
             Files.writeString(fresh, "edge-" + UUID.randomUUID(), StandardOpenOption.SYNC);
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);

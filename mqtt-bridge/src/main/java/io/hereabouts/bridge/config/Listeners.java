@@ -33,10 +33,10 @@ public record Listeners(
         boolean proxyProtocol) {
 
     /**
-     * The edge's side of TLS, and whether clients have to show a certificate.
+     * The edge's key and certificate, and whether clients have to show a certificate.
      *
-     * @param keystore PKCS #12 or JKS
-     * @param keyPassword of the key in it
+     * @param keystore PKCS #12 or JKS; HiveMQ checks the file for changes every 10 s
+     * @param keyPassword the password of the private key in the keystore
      */
     public record Tls(
             Store keystore, String keyPassword, Optional<Store> truststore, StackSettings.ClientCertificate client) {
@@ -124,7 +124,6 @@ public record Listeners(
         return ports.values().stream().sorted().map(port -> host + ":" + port).collect(Collectors.joining(", "));
     }
 
-    /** Whether connections to such a listener are encrypted. */
     static boolean isEncrypted(MqttListener kind) {
         return kind == MqttListener.TLS || kind == MqttListener.SECURE_WEBSOCKET;
     }

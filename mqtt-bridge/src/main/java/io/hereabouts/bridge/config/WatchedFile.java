@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file of rules that is checked for changes at intervals, on a thread of its own. While a new one is invalid, the
- * last good one stays in force. Thread-safe.
+ * A file of rules that a dedicated thread checks for changes at intervals. While the file is invalid, its last valid
+ * content stays in force. Thread-safe.
  *
- * @param <T> what the file says; immutable
+ * @param <T> the parsed content; immutable
  */
 public final class WatchedFile<T> implements AutoCloseable {
 
@@ -31,7 +31,7 @@ public final class WatchedFile<T> implements AutoCloseable {
     public interface Format<T> {
         T parse(String text) throws InvalidFileException;
 
-        /** Another file that this one names, and whose changes count as its own. */
+        /** Returns another file that the content refers to. A change of that file also causes a reload. */
         default Optional<Path> included(T content) {
             return Optional.empty();
         }
@@ -44,7 +44,7 @@ public final class WatchedFile<T> implements AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer;
 
-    // of the file in force, and of the one that it includes
+    // The bytes of the file that is in force, and of the file that it includes.
     private byte[] seen;
     private byte[] seenIncluded;
     private String lastProblem = "";
@@ -53,9 +53,9 @@ public final class WatchedFile<T> implements AutoCloseable {
     /**
      * Reads the file, and begins to check it for changes.
      *
-     * @param setting that names the file, for messages
+     * @param setting the name of the setting that names the file, for messages
      * @param counter called with {@code applied} or {@code refused} when the file has changed
-     * @throws IllegalStateException with everything that is wrong with it
+     * @throws IllegalStateException listing all errors in the file
      */
     public WatchedFile(String setting, Path path, Duration interval, Format<T> format, Consumer<String> counter) {
         this.setting = setting;
@@ -76,7 +76,7 @@ public final class WatchedFile<T> implements AutoCloseable {
         var unused = timer.scheduleWithFixedDelay(this::reloadIfChanged, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** What is in force. */
+    /** The last valid content of the file. */
     public T content() {
         return content;
     }
@@ -89,7 +89,8 @@ public final class WatchedFile<T> implements AutoCloseable {
     private void reloadIfChanged() {
         try {
             byte[] file = Files.readAllBytes(path);
-            // a file that has changed may include another, and the one that it included may be gone
+            // The included file is read only if the main file is unchanged, because a changed one may no longer include
+            // it.
             if (Arrays.equals(file, seen) && Arrays.equals(included(content), seenIncluded)) {
                 lastProblem = "";
                 return;

@@ -17,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The location of a connected client. Its PUBLISH packets need it at once, so it is decided here, on the connection's
- * event loop, and passed to the edge's thread. Moves that come faster than that takes them become one.
+ * The location of a connected client. The client's next PUBLISH needs the location at once, so it is updated on the
+ * connection's event loop, and then passed to the edge loop. If the client moves faster than the edge loop applies the
+ * moves, only the last location is applied. Thread-safe.
  */
 final class ConnectionLocation {
 
@@ -33,12 +34,12 @@ final class ConnectionLocation {
     private final SubscriptionService subscriptions;
     private final Client client;
 
-    // guarded by this
+    // The following fields are guarded by this object's monitor.
     private @Nullable LastLocation last;
     private @Nullable CompletableFuture<Void> scheduled;
     private boolean durable;
 
-    /** Begins with the location of the session, or that of the CONNECT. For the edge's thread. */
+    /** Begins with the location in the CONNECT, or else that of the session. Must be called on the edge loop. */
     ConnectionLocation(
             Client client,
             @Nullable ReportedLocation reported,
@@ -62,7 +63,7 @@ final class ConnectionLocation {
         }
     }
 
-    /** Null if it has none, or only one that is too old. */
+    /** Returns the client's location; null if it has none, or if that is older than {@code edge.location-max-age}. */
     synchronized @Nullable ReportedLocation current() {
         return last != null && last.isFresh(maxAge, clock.millis()) ? last.reported() : null;
     }

@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a message is published, and where its subscribers must be. Immutable.
  *
- * @param byRule whether the location is from a device rule
- * @param geofence as it was sent, and valid
+ * @param byRule whether the location comes from a device rule
+ * @param geofence a valid geofence, in the text that the client sent
  */
 record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable String geofence) {
 
     /**
-     * What a PUBLISH or a will says itself.
+     * Parses the location and the geofence in the user properties of a PUBLISH or a will.
      *
-     * @param ofRule asked if it has no user property {@code location}
+     * @param ofRule supplies the location if the message has no user property {@code location}
      */
     static Placement read(
             UserProperties properties, UserPropertyNames names, Supplier<@Nullable ReportedLocation> ofRule)
@@ -78,9 +78,9 @@ record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable 
     }
 
     /**
-     * The same at the client's location, which may be null, unless it has one of its own.
+     * Uses the given location, which may be null, if the message has none of its own.
      *
-     * @throws RefusedException if that leaves {@code AROUND} without a center
+     * @throws RefusedException if the geofence is {@code AROUND} and there is still no location for its center
      */
     Placement orAt(@Nullable ReportedLocation ofClient) throws RefusedException {
         if (location != null) {

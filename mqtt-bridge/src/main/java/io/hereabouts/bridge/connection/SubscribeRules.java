@@ -117,7 +117,7 @@ final class SubscribeRules {
                 || !(constraint instanceof ConstraintParser.Valid sent)) {
             return check(client, subscribed, options, constraint);
         }
-        if (sent.constraint().id() != null) {
+        if (sent.constraint() instanceof Constraint.Named) {
             return invalid(
                     "named_subscription",
                     filter.text() + ": has its properties from devices.file, expected none in the SUBSCRIBE");

@@ -33,9 +33,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.avro.specific.SpecificRecord;
 
 /**
- * Decides on what a field edge sends on {@link UplinkProtocol#TOPIC}. A publication is checked as if the field edge had
- * published it itself. An error in the PUBACK is final; if Kafka fails, the connection ends instead, so that nothing
- * overtakes. Runs on the connection's event loop.
+ * Processes the uploads and reports that a field edge sends on {@link UplinkProtocol#TOPIC}. An upload is authorized as
+ * if the field edge had published the message itself. If Kafka fails, the connection ends, and the field edge sends its
+ * unacknowledged uploads again in order. Confined to the connection's event loop.
  */
 final class UplinkIntake implements PublishIntake {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
@@ -75,7 +75,10 @@ final class UplinkIntake implements PublishIntake {
         this.refusals = refusals;
     }
 
-    /** What a field edge is sent in place of a packet. */
+    /**
+     * Wraps a PUBLISH for a field edge, which needs the whole record of the publication. Other packets stay as they
+     * are.
+     */
     static Outbound wrap(Outbound packet, long now) {
         if (!(packet instanceof Outbound.Publish copy)) {
             return packet;
@@ -144,7 +147,10 @@ final class UplinkIntake implements PublishIntake {
         }
     }
 
-    /** These are in no outbox, so they need a limit of their own; the field edge asks again. For any thread. */
+    /**
+     * Sends the members of a neighborhood, from any thread. They bypass the outbox and its limits, so they are dropped
+     * while too many bytes wait for the socket. The field edge then asks again.
+     */
     private void send(Members members) {
         long bytes = MEMBERS_OVERHEAD_BYTES
                 + (members.getIds() == null ? 0 : members.getIds().remaining());

@@ -110,7 +110,7 @@ final class Recipients {
 
     private static List<Constraint.Name> names(Subscription subscription) {
         Constraint constraint = subscription.constraint();
-        return constraint.id() == null || constraint.isByTopic() ? List.of() : List.of(constraint.id());
+        return constraint instanceof Constraint.Named named && !named.isByTopic() ? List.of(named.id()) : List.of();
     }
 
     private static String prefix(Subscription subscription) {

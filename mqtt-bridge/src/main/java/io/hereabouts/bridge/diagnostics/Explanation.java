@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.diagnostics;
 
 import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.model.entity.EntityId;
@@ -208,7 +209,7 @@ public final class Explanation {
                 steps.addAll(filterSteps(interest, applicable, router, edges));
             }
             steps.add(router.routes());
-            if (!subscription.constraint().digest().isEmpty()
+            if (subscription.constraint() instanceof Constraint.TestedAtEdge
                     || subscription.constraint().isSuspended()) {
                 steps.add(AT_EDGE);
             }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The {@code config.xml} of a HiveMQ that the edge starts itself. Instead of passwords it has placeholders, which
- * HiveMQ replaces when it reads the file, so that nothing secret gets onto the disk. Not thread-safe.
+ * Builds HiveMQ's {@code config.xml}. The text has placeholders in place of passwords, so that no secret is written to
+ * the disk. Not thread-safe.
  */
 final class BrokerXml {
 
@@ -56,7 +56,7 @@ final class BrokerXml {
 
     private String listeners() {
         StringBuilder xml = new StringBuilder();
-        // each time in the same order, so that the log of two starts reads alike
+        // A fixed order makes the logs of two starts comparable.
         for (MqttListener kind : MqttListener.values()) {
             Integer port = listeners.ports().get(kind);
             if (port != null) {
@@ -103,7 +103,7 @@ final class BrokerXml {
 
     private String secret(String value) {
         String name = "hereabouts.secret." + UUID.randomUUID();
-        // HiveMQ replaces the placeholder before it reads the text as XML
+        // HiveMQ replaces the placeholder before it parses the XML, so the value must be escaped.
         secrets.put(name, escaped(value));
         return "${" + name + "}";
     }

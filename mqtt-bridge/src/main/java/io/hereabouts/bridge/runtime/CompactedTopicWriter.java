@@ -40,11 +40,11 @@ public final class CompactedTopicWriter {
     }
 
     /**
-     * The key is to have this value.
+     * Sets the value of a key.
      *
-     * @param value null removes the key
-     * @param user see {@link UserHeader}
-     * @param stored run by the owner once Kafka has acknowledged this value or a later one
+     * @param value null deletes the key
+     * @param user the value of the {@link UserHeader}
+     * @param stored runs on the owner's thread when Kafka has acknowledged this value or a later one
      */
     public void put(int partition, byte[] key, byte @Nullable [] value, @Nullable String user, Runnable stored) {
         Desired entry = wanted.computeIfAbsent(ByteBuffer.wrap(key), k -> new Desired());
@@ -56,7 +56,7 @@ public final class CompactedTopicWriter {
         send(key, entry);
     }
 
-    /** Sends again what has failed. */
+    /** Sends the values again whose last write has failed. */
     public void retry() {
         for (Map.Entry<ByteBuffer, Desired> entry : List.copyOf(wanted.entrySet())) {
             if (!entry.getValue().inFlight) {

@@ -32,7 +32,7 @@ public final class EdgeMetrics {
 
     private static final int MAX_QOS = 2;
 
-    /** Where the latency's buckets end. */
+    /** The upper bounds of the buckets of the latency histogram. */
     private static final Duration[] BUCKETS = LongStream.of(
                     1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000)
             .mapToObj(Duration::ofMillis)
@@ -132,12 +132,12 @@ public final class EdgeMetrics {
                 .toArray(array);
     }
 
-    /** A spatial publication that Kafka acknowledged. */
+    /** Counts a publication that Kafka has acknowledged. */
     public void published(int qos) {
         published[qos].increment();
     }
 
-    /** A copy for a client that the broker wrote (QoS 0) or the client acknowledged (QoS 1 and 2). */
+    /** Counts a copy that was written to its client (QoS 0), or that the client has acknowledged (QoS 1 and 2). */
     public void delivered(int qos) {
         delivered[qos].increment();
     }
@@ -151,107 +151,105 @@ public final class EdgeMetrics {
         latency[qos].record(Math.max(0, millis), TimeUnit.MILLISECONDS);
     }
 
-    /** A retained publication that the broker writes to a client. */
+    /** Counts a retained message that is sent to a client. */
     public void retainedDelivered(int qos) {
         count("hereabouts.edge.retained.delivered", "qos", String.valueOf(qos));
     }
 
-    /** Subscriptions that a delivery was tested against. */
+    /** Counts the subscriptions that a delivery was tested against. */
     public void candidates(int subscriptions) {
         candidates.increment(subscriptions);
     }
 
-    /** A content filter has failed on a message, and counts as false. */
+    /** Counts a content filter that has failed on a message, and is therefore treated as false. */
     public void filterFailed() {
         filterFailures.increment();
     }
 
-    /** An event was detected for a subscription. */
+    /** Counts an event that was detected for a subscription. */
     public void event(Event event) {
         Objects.requireNonNull(events.get(event)).increment();
     }
 
-    /** A fix has caused no events for a session, because that has had a newer one of the same thing. */
+    /** Counts a fix that a session ignores for events, because it has already seen a newer fix of the same thing. */
     public void lateFix() {
         lateFixes.increment();
     }
 
-    /** A session has forgotten a moving thing at the memory limit. */
+    /** Counts a moving thing whose event state was evicted at the memory limit. */
     public void trackEvicted() {
         evictedTracks.increment();
     }
 
-    /** A message that goes no further. */
     public void dropped(DropReason reason, int qos) {
         dropped(reason, qos, 1);
     }
 
-    /** So many messages that go no further. */
     public void dropped(DropReason reason, int qos, int messages) {
         counter("hereabouts.edge.dropped", "reason", reason.tag(), "qos", String.valueOf(qos))
                 .increment(messages);
     }
 
-    /** A packet that was answered with an error. */
+    /** Counts a packet that was answered with an error. */
     public void refused(String packet, String reason) {
         counter("hereabouts.edge.refused", "packet", packet, "reason", reason.toLowerCase(Locale.ROOT))
                 .increment();
     }
 
-    /** Reserved user properties that a client sent and nobody will see. */
+    /** Counts reserved user properties that were removed from a client's message. */
     public void stripped(int properties) {
         counter("hereabouts.edge.stripped", "", "", "", "").increment(properties);
     }
 
-    /** A delivery that had come before. */
+    /** Counts a duplicate delivery or upload that was discarded. */
     public void duplicate() {
         counter("hereabouts.edge.duplicates", "", "", "", "").increment();
     }
 
-    /** What came from Kafka and could not be read or processed, or is from a fenced router task. */
+    /** Counts a Kafka record that was skipped, because it is invalid or comes from a fenced router task. */
     public void ignored(String reason) {
         count("hereabouts.edge.ignored", "reason", reason);
     }
 
-    /** This edge has lost its lease and ends. */
+    /** Counts the loss of the edge's lease, which stops the edge. */
     public void leaseLost(String reason) {
         count("hereabouts.edge.leases.lost", "reason", reason);
     }
 
-    /** A client's subscriptions differed between broker, edge and Kafka, and have been reconciled. */
+    /** Counts a difference between the edge's subscriptions and its interests in Kafka that was reconciled. */
     public void reconciled(String kind) {
         count("hereabouts.edge.reconciled", "kind", kind);
     }
 
-    /** A session has come from another edge, has gone to one, or has expired. */
+    /** Counts a session that has come from another edge, has moved to another edge, or has expired. */
     public void session(String event) {
         count("hereabouts.edge.session.events", "event", event);
     }
 
-    /** The security file has changed. */
+    /** Counts a change of the security file as applied or refused. */
     public void securityReload(String outcome) {
         count("hereabouts.edge.security.reloads", "outcome", outcome);
     }
 
-    /** A devices file that has changed was applied or refused. */
+    /** Counts a change of the devices file as applied or refused. */
     public void devicesReload(String outcome) {
         count("hereabouts.edge.devices.reloads", "outcome", outcome);
     }
 
-    /** A device rule has not found one of its values in a message. */
+    /** Counts a value that a device rule has not found in a message. */
     public void deviceValueMissing(String value) {
         count("hereabouts.edge.devices.missing", "value", value);
     }
 
-    /** What became of a will: it was published, or why not. */
+    /** Counts a will as published, or by the reason why it was not. */
     public void will(String outcome) {
         count("hereabouts.edge.wills", "outcome", outcome);
     }
 
     /**
-     * A publication for a group that goes to another of its members.
+     * Counts a publication that is rerouted to another member of a shared subscription.
      *
-     * @param to member: of this edge; edge: of whichever the router chooses
+     * @param to {@code member} for a member on this edge, {@code edge} if a router chooses another edge
      */
     public void rerouted(String to) {
         count("hereabouts.edge.rerouted", "to", to);

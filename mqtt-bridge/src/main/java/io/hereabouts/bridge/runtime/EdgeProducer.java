@@ -15,9 +15,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A producer that never blocks, because it is called from the broker's threads. It fetches all metadata that it needs
- * when it is opened, and keeps it; if its buffer is full, a record fails at once. Idempotent, so that what one caller
- * sends to one partition arrives in that order. Thread-safe.
+ * A Kafka producer that never blocks, because event loops call it. It fetches all metadata when it is opened, and a
+ * record fails at once if the buffer is full. The producer is idempotent, so the records that one caller sends to one
+ * partition arrive in order. Thread-safe.
  */
 public final class EdgeProducer implements AutoCloseable {
 
@@ -37,10 +37,10 @@ public final class EdgeProducer implements AutoCloseable {
     }
 
     /**
-     * Connects and waits until the topics are known.
+     * Connects, and waits for the metadata of the Kafka topics.
      *
-     * @param timeout after which a record that Kafka has not acknowledged has failed
-     * @param topics all that will be written to
+     * @param timeout the time after which a record fails if Kafka has not acknowledged it
+     * @param topics all Kafka topics that will be written to
      */
     static EdgeProducer open(
             KafkaConnection kafka, String clientId, Duration timeout, List<String> topics, KafkaHealth health) {
@@ -55,8 +55,8 @@ public final class EdgeProducer implements AutoCloseable {
         }
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0);
         settings.put(ProducerConfig.METADATA_MAX_IDLE_CONFIG, NEVER_IDLE_MILLIS);
-        // By default the client forgets all topics as soon as no broker answers. Then a record would fail at once, not
-        // after the timeout, and one of QoS 2 for good, although nothing but storing it can release its PUBREC.
+        // By default, the client discards its metadata as soon as no broker answers. Every record would then fail at
+        // once, even a publication of QoS 2 that must be retried until Kafka has it.
         settings.put(CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG, "none");
         EdgeProducer opened = new EdgeProducer(settings, health);
         try {
@@ -118,9 +118,7 @@ public final class EdgeProducer implements AutoCloseable {
         }
     }
 
-    /**
-     * Waits until one more topic can be written to; false if its metadata is unavailable. For a thread that can wait.
-     */
+    /** Blocks until the producer has the metadata of another Kafka topic. Returns false if that is unavailable. */
     public boolean fetchMetadata(String topic) throws InterruptedException {
         try {
             awaitMetadata(topic);
@@ -145,7 +143,7 @@ public final class EdgeProducer implements AutoCloseable {
         }
     }
 
-    /** Sends nothing more, not even what waits: all of it fails. */
+    /** Closes the producer at once. All records that have not been sent fail. */
     public void abandon() {
         producer.close(Duration.ZERO);
     }

@@ -9,13 +9,12 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * The Kafka producers of an edge. There are several, so that what the edge records of its clients does not wait behind
- * their publications.
+ * The Kafka producers of an edge. They are separate so that leases and interests do not wait behind publications.
  *
- * @param publications gives up after {@code edge.publish-timeout}
- * @param qos2 never gives up, because a QoS 2 PUBLISH can no longer be refused once it was accepted
- * @param control for the edge's lease and interests
- * @param kafkaDown whether Kafka is known not to answer {@code publications} and {@code control}
+ * @param publications writes QoS 0 and 1, and gives up after {@code edge.publish-timeout}
+ * @param qos2 never gives up, because an accepted PUBLISH of QoS 2 can no longer be refused
+ * @param control writes the edge's lease and interests
+ * @param kafkaDown whether the last write of {@code publications} or {@code control} has timed out
  */
 public record EdgeProducers(
         EdgeProducer publications, EdgeProducer qos2, EdgeProducer control, BooleanSupplier kafkaDown) {
@@ -28,9 +27,8 @@ public record EdgeProducers(
         List<String> published = List.of(topics.at(generations.published()).publications(), topics.retained());
         List<String> control = List.of(topics.interests(), topics.edges());
         KafkaHealth health = new KafkaHealth();
-        runtime.checkReadiness(() -> health.isDown()
-                ? Optional.of("Kafka does not answer: publications with an entity are refused")
-                : Optional.empty());
+        runtime.checkReadiness(() ->
+                health.isDown() ? Optional.of("Kafka does not answer: publications are refused") : Optional.empty());
         return new EdgeProducers(
                 runtime.own(EdgeProducer.open(kafka, runtime.clientId("publications"), timeout, published, health)),
                 runtime.own(EdgeProducer.openWithoutTimeout(kafka, runtime.clientId("publications-qos-2"), published)),

@@ -4,9 +4,9 @@ import org.apache.kafka.clients.producer.BufferExhaustedException;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * Whether Kafka is known to be down: from the first write that it did not answer in time to the first that it did. A
- * record that Kafka refuses for what it is, such as its size, says nothing about the others; nor does a full buffer.
- * While it is down, the renewals of the edge's lease act as the probe. Thread-safe.
+ * Tracks whether Kafka is down. Kafka counts as down from a write that times out until the next write that succeeds.
+ * Other failures, such as an oversized record or a full buffer, do not count. During an outage, the renewals of the
+ * edge's lease act as probes. Thread-safe.
  */
 final class KafkaHealth {
 
@@ -24,7 +24,6 @@ final class KafkaHealth {
         }
     }
 
-    /** True while Kafka is known not to answer, or not in time. */
     public boolean isDown() {
         return down;
     }

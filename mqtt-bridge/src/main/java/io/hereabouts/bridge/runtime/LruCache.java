@@ -18,8 +18,8 @@ public final class LruCache<K, V> {
     private long total;
 
     /**
-     * @param weight of an entry, at least 1; all entries together weigh at most {@code bound}, not counting the newest
-     *     one
+     * @param weight returns the weight of an entry, at least 1. All entries except the newest weigh at most {@code
+     *     bound} together.
      */
     public LruCache(long bound, ToIntBiFunction<K, V> weight) {
         this.bound = bound;

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  */
 public final class Peers {
 
-    /** How often an edge writes a checkpoint at least. */
+    /** The longest interval between two checkpoints of an edge. */
     public static final Duration ROUND = Duration.ofSeconds(1);
 
     private static final Duration UNRESPONSIVE = Duration.ofSeconds(3);
@@ -38,7 +38,7 @@ public final class Peers {
         return self;
     }
 
-    /** What the Kafka topic {@code sessions} says. */
+    /** The current content of the Kafka topic {@code sessions}. */
     public SessionRegistry registry() {
         return registry;
     }
@@ -48,35 +48,38 @@ public final class Peers {
         return Optional.ofNullable(registry.checkpoints().get(edge)).map(SessionRegistry.Checkpoint::value);
     }
 
-    /** A checkpoint of the edge was read. */
+    /** Records that a checkpoint of that edge was read. */
     public void heard(String edge) {
         heardIn.put(edge, round);
     }
 
-    /** This edge has read the checkpoint that ends one of its rounds. */
+    /** Records that this edge has read back the checkpoint that ends one of its rounds. */
     public void nextRound() {
         round++;
         heardIn.keySet().retainAll(registry.checkpoints().keySet());
     }
 
-    /** Whether another edge has written no checkpoint for so long, counted from this edge's start at most. */
+    /** Whether another edge has written no checkpoint for this time. Time before this edge's start does not count. */
     public boolean isSilent(String edge, Duration time) {
         return !edge.equals(self.value()) && round - heardIn.getOrDefault(edge, 0L) > time.dividedBy(ROUND);
     }
 
-    /** Whether another edge has stopped in order, or {@link #isSilent}. */
+    /** Whether another edge has shut down cleanly, or has been {@linkplain #isSilent silent} for this time. */
     public boolean isDown(String edge, Duration time) {
         return isSilent(edge, time)
                 || (!edge.equals(self.value())
                         && checkpoint(edge).map(EdgeCheckpoint::getStopped).orElse(false));
     }
 
-    /** Whether an answer of the edge is worth waiting for. */
+    /** Whether that edge has written a checkpoint within the last 3 s, so that its answer is worth waiting for. */
     public boolean isResponsive(String edge) {
         return !isDown(edge, UNRESPONSIVE);
     }
 
-    /** Whether rendezvous hashing chooses this edge for a task, among itself and the responsive ones that can do it. */
+    /**
+     * Whether rendezvous hashing assigns a task to this edge. The other candidates are the responsive edges whose last
+     * checkpoints pass the test.
+     */
     public boolean isChosen(long task, Predicate<EdgeCheckpoint> can) {
         List<String> edges = new ArrayList<>(List.of(self.value()));
         registry.checkpoints().forEach((edge, checkpoint) -> {

@@ -1,12 +1,12 @@
 package io.hereabouts.bridge.runtime;
 
 /**
- * A feature that keeps state for clients. Listeners are called on the edge's thread, each event for all of them in the
- * order of their list, after the {@link SessionTable} is up to date.
+ * A feature that keeps state for sessions. Listeners are called on the edge loop, in the order of their list, after the
+ * {@link SessionTable} has been updated.
  */
 public interface SessionListener {
 
-    /** The client's session and its subscriptions have come from another edge, or from an earlier run of this one. */
+    /** Called when a session and its subscriptions were restored from another edge, or from an earlier run. */
     default void restored(String client) {}
 
     /**
@@ -16,9 +16,11 @@ public interface SessionListener {
      */
     default void connected(String client, boolean restored) {}
 
-    /** The client has lost its connection; its session may go on. */
+    /** Called when the client's connection has ended. Its session may continue. */
     default void offline(String client) {}
 
-    /** The client's session has ended or gone to another edge: nothing of it may stay. */
+    /**
+     * Called when the session has ended or moved to another edge. The listener must discard its state for the client.
+     */
     default void removed(String client) {}
 }

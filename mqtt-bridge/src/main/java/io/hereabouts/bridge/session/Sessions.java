@@ -42,7 +42,6 @@ public final class Sessions {
             List<SessionListener> listeners) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final EdgeRuntime runtime;

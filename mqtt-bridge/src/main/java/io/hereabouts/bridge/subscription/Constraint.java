@@ -5,9 +5,7 @@ import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Geofence;
-import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.geofence.Region;
-import io.hereabouts.model.geofence.StageArea;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.text.Decimals;
@@ -21,48 +19,78 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a subscription demands of a publication besides its topic filter: all of neighborhood (spaPS), geofence
- * (GeoBroker) and content filter that it has. Routers select candidates by {@link #neighborhood}; the edge makes the
- * exact tests. {@link ConstraintParser} makes one from a SUBSCRIBE, and {@link SubscriptionCodec} stores it. Immutable.
- *
- * @param id by which the client knows it; it may have one subscription for each on a topic filter. Null only in
- *     {@link #NONE}
- * @param neighborhood of the edge's interest: that of the descriptor, else the region of the geofence, else {@code *}
- * @param descriptor canonical; empty if there is none
+ * What a subscription demands of a publication besides its topic filter: a neighborhood (spaPS), a geofence (GeoBroker)
+ * and a content filter, in any combination. Routers select candidates by {@link #neighborhood}, and the edge makes the
+ * remaining tests. {@link ConstraintParser} reads a constraint from a SUBSCRIBE. Immutable.
  */
-public record Constraint(@Nullable Name id, NeighborhoodId neighborhood, String descriptor, AtEdge atEdge) {
+public sealed interface Constraint {
 
-    /** What only the edge tests; see the accessors of the constraint. */
-    public record AtEdge(
+    /**
+     * The name by which a client knows a constraint. A client has one subscription for each name and topic filter.
+     *
+     * @param value for the kind {@code TOPIC}, the prefix {@code hereabouts/in/<name>} as it was subscribed. For events
+     *     the prefix has one more level, an event or {@code +}, unless a {@code #} covers that level.
+     * @param kind whether deliveries carry the name in a user property, or before their topic name
+     */
+    record Name(String value, NameKind kind) {}
+
+    /** The constraint of a plain MQTT subscription, which demands nothing. */
+    record Plain() implements Constraint {
+        @Override
+        public NeighborhoodId neighborhood() {
+            return NeighborhoodId.EVERYWHERE;
+        }
+    }
+
+    /** Any constraint except {@link Plain}. */
+    sealed interface Named extends Constraint {
+        Name id();
+    }
+
+    /** Demands only that the entity is in a neighborhood, which routers decide alone. */
+    record InNeighborhood(Name id, NeighborhoodId neighborhood, String descriptor) implements Named {}
+
+    /**
+     * Demands at least one thing that only the edge can test.
+     *
+     * @param digest a hash of all demands, which does not depend on the name or on the region
+     */
+    record TestedAtEdge(
+            Name id,
+            NeighborhoodId neighborhood,
+            String descriptor,
             @Nullable Geofence geofence,
             @Nullable ContentFilter contentFilter,
             @Nullable Detection detection,
             @Nullable NeighborhoodId moving,
-            String digest) {}
+            String digest)
+            implements Named {
 
-    /** The constraint of a plain MQTT subscription. */
-    public static final Constraint NONE =
-            new Constraint(null, NeighborhoodId.EVERYWHERE, "", new AtEdge(null, null, null, null, ""));
+        TestedAtEdge with(Name name, NeighborhoodId routedBy) {
+            return new TestedAtEdge(name, routedBy, descriptor, geofence, contentFilter, detection, moving, digest);
+        }
+    }
 
-    private static final int CIRCLE_BYTES = 2_000;
-    private static final int REFERENCE_BYTES = 500;
-    private static final int POSITION_BYTES = 200;
-    private static final int CHARACTER_BYTES = 100;
+    /** Matches nothing. It stands in for a subscription from the devices file that cannot be served at present. */
+    record Suspended(Name id) implements Named {
+        @Override
+        public NeighborhoodId neighborhood() {
+            return Region.NOWHERE.id();
+        }
+    }
 
-    /**
-     * @param value of the kind {@code TOPIC}: the prefix as subscribed, {@code hereabouts/in/<name>}, which for events
-     *     has one more level, an event or {@code +}, unless a {@code #} stands for that level too
-     * @param kind where deliveries have it
-     */
-    public record Name(String value, NameKind kind) {}
-
-    /** Nothing but a neighborhood. */
-    public static Constraint of(String id, NeighborhoodId neighborhood, String descriptor) {
+    /** Creates a constraint that demands only a neighborhood. */
+    static Constraint of(String id, NeighborhoodId neighborhood, String descriptor) {
         return of(new Name(id, NameKind.NEIGHBORHOOD_ID), neighborhood, descriptor, null, null, null);
     }
 
-    /** @param id null for a name that depends on nothing but what it demands */
-    public static Constraint of(
+    /**
+     * Creates the kind of constraint that these demands need.
+     *
+     * @param id null to derive the name from the demands
+     * @param descriptor in canonical form; empty if there is none
+     */
+    static Named of(
             @Nullable Name id,
             NeighborhoodId neighborhood,
             String descriptor,
@@ -71,53 +99,63 @@ public record Constraint(@Nullable Name id, NeighborhoodId neighborhood, String 
             @Nullable Detection detection) {
         NeighborhoodId moving =
                 NeighborhoodDescriptor.isMoving(descriptor) ? NeighborhoodId.ofCanonical(descriptor) : null;
-        String digest = geofence == null && filter == null && detection == null
-                ? Objects.toString(moving, "")
+        NeighborhoodId digest = geofence == null && filter == null && detection == null
+                ? moving
                 : NeighborhoodId.ofCanonical(descriptor + "\0" + (geofence == null ? "" : GeofenceCodec.write(geofence))
-                                + "\0" + (filter == null ? "" : filter.expression())
-                                + (detection == null ? "" : "\0" + detection.canonicalText()))
-                        .value();
+                        + "\0" + (filter == null ? "" : filter.expression())
+                        + (detection == null ? "" : "\0" + detection.canonicalText()));
         NameKind kind = descriptor.isEmpty() ? NameKind.GEOFENCE_ID : NameKind.NEIGHBORHOOD_ID;
-        Name name = id == null ? new Name(digest.isEmpty() ? neighborhood.value() : digest, kind) : id;
-        return new Constraint(name, neighborhood, descriptor, new AtEdge(geofence, filter, detection, moving, digest));
+        Name name = id == null
+                ? new Name(Objects.requireNonNullElse(digest, neighborhood).value(), kind)
+                : id;
+        if (digest != null) {
+            return new TestedAtEdge(
+                    name, neighborhood, descriptor, geofence, filter, detection, moving, digest.value());
+        }
+        return neighborhood.equals(Region.NOWHERE.id())
+                ? new Suspended(name)
+                : new InNeighborhood(name, neighborhood, descriptor);
     }
 
-    public @Nullable Geofence geofence() {
-        return atEdge.geofence;
+    /** What routers select by: the neighborhood of the descriptor, else the region of the geofence, else {@code *}. */
+    NeighborhoodId neighborhood();
+
+    /** The neighborhood descriptor in canonical form; empty if there is none. */
+    default String descriptor() {
+        return "";
     }
 
-    public @Nullable ContentFilter contentFilter() {
-        return atEdge.contentFilter;
+    default @Nullable Geofence geofence() {
+        return null;
     }
 
-    /** Null unless it gets only the publications that cause events. */
-    public @Nullable Detection detection() {
-        return atEdge.detection;
+    default @Nullable ContentFilter contentFilter() {
+        return null;
     }
 
-    /** The descriptor's id if it has a moving stage. Without categories there, it is routed by a region. */
-    public @Nullable NeighborhoodId moving() {
-        return atEdge.moving;
+    /** The events that the subscription asks for; null if it receives every matching publication. */
+    default @Nullable Detection detection() {
+        return null;
     }
 
-    /** Of all that it demands; empty if routers decide that alone. */
-    public String digest() {
-        return atEdge.digest;
+    /** The id of the descriptor if that has a moving stage. A moving stage without categories is routed by a region. */
+    default @Nullable NeighborhoodId moving() {
+        return null;
     }
 
-    public Optional<String> name() {
-        return id == null ? Optional.empty() : Optional.of(id.value());
+    default Optional<String> name() {
+        return this instanceof Named named ? Optional.of(named.id().value()) : Optional.empty();
     }
 
-    /** What it demands, as the user properties of a SUBSCRIBE in canonical form, without their prefix. */
-    public Map<String, String> properties() {
+    /** Returns the demands as the user properties of a SUBSCRIBE, in canonical form and without a property prefix. */
+    default Map<String, String> properties() {
         UserPropertyNames names = UserPropertyNames.DEFAULT;
         Geofence geofence = geofence();
         ContentFilter contentFilter = contentFilter();
         Detection detection = detection();
         Map<String, String> properties = new LinkedHashMap<>();
-        if (!descriptor.isEmpty()) {
-            properties.put(names.neighborhood(), descriptor);
+        if (!descriptor().isEmpty()) {
+            properties.put(names.neighborhood(), descriptor());
         }
         if (geofence != null) {
             properties.put(names.geofence(), GeofenceCodec.write(geofence));
@@ -135,95 +173,68 @@ public record Constraint(@Nullable Name id, NeighborhoodId neighborhood, String 
         return properties;
     }
 
-    /** Whether it was subscribed by a prefix of the topic filter, which its copies have before their topic names. */
-    public boolean isByTopic() {
-        return id != null && id.kind() == NameKind.TOPIC;
+    /** Whether the client has subscribed by a topic prefix from the devices file, which its copies then carry too. */
+    default boolean isByTopic() {
+        return this instanceof Named named && named.id().kind() == NameKind.TOPIC;
     }
 
-    /**
-     * Whether it can find out where publishers are, and so needs the grant for geofences. Without one, exits can do
-     * that by a wide hysteresis or a content filter.
-     */
-    public boolean revealsLocations() {
+    default boolean isSuspended() {
+        return this instanceof Suspended;
+    }
+
+    /** Whether a subscriber can learn where publishers are, and therefore needs the grant for geofences. */
+    default boolean revealsLocations() {
         return geofence() != null || testsFixesOutside();
     }
 
-    /** Whether its events depend on the distance or the content of fixes that are outside its area. */
-    public boolean testsFixesOutside() {
+    /** Whether events depend on the distance or the content of fixes outside the area. */
+    default boolean testsFixesOutside() {
         Detection events = detection();
         return events != null && (contentFilter() != null || events.hysteresis() > Detection.DEFAULT_HYSTERESIS);
     }
 
-    /** Whether it tests the location of a publication, by a geofence or a moving stage. */
-    public boolean isFenced() {
+    /** Whether the location of a publication is tested, by a geofence or a moving stage. */
+    default boolean isFenced() {
         return geofence() != null || moving() != null;
     }
 
-    /** The neighborhood that its status is about: that of its descriptor, if it has one. */
-    public NeighborhoodId described() {
-        return moving() == null ? neighborhood : moving();
+    /** The neighborhood whose status the subscriber receives. */
+    default NeighborhoodId described() {
+        return Objects.requireNonNullElse(moving(), neighborhood());
     }
 
-    /** The descriptor of {@link #neighborhood}. */
-    String routedDescriptor() {
-        return neighborhood.hasMembers() ? descriptor : "";
+    /** The descriptor that a resolver needs for {@link #neighborhood}; empty for a region and for {@code *}. */
+    default String routedDescriptor() {
+        return neighborhood().hasMembers() ? descriptor() : "";
     }
 
-    /** The neighborhoods whose areas the resolver has to send, with their descriptors. */
-    Map<NeighborhoodId, String> resolvedAreas() {
+    /** The neighborhoods whose areas a resolver has to send to the edge, with their descriptors. */
+    default Map<NeighborhoodId, String> resolvedAreas() {
         if (geofence() instanceof Geofence.OfEntity of) {
             return moving() == null
                     ? Map.of(of.id(), of.canonicalText())
-                    : Map.of(of.id(), of.canonicalText(), moving(), descriptor);
+                    : Map.of(of.id(), of.canonicalText(), moving(), descriptor());
         }
-        return moving() == null ? Map.of() : Map.of(moving(), descriptor);
+        return moving() == null ? Map.of() : Map.of(moving(), descriptor());
     }
 
-    /** Whether both demand the same, in whatever region. */
-    public boolean demandsSame(Constraint other) {
-        return digest().equals(other.digest()) && (!digest().isEmpty() || neighborhood.equals(other.neighborhood));
+    /** Whether both constraints demand the same, whatever their names and regions are. */
+    default boolean demandsSame(Constraint other) {
+        if (this instanceof TestedAtEdge tested) {
+            return other instanceof TestedAtEdge otherTested && tested.digest().equals(otherTested.digest());
+        }
+        return !(other instanceof TestedAtEdge) && neighborhood().equals(other.neighborhood());
     }
 
-    /** Whether its area moves or changes. */
-    boolean follows() {
+    /** Whether the area moves with the subscriber, or changes with the world model. */
+    default boolean hasChangingArea() {
         return moving() != null || (geofence() != null && !(geofence() instanceof Area));
     }
 
-    /** The same under another name. */
-    public Constraint named(Name other) {
-        return new Constraint(other, neighborhood, descriptor, atEdge);
-    }
-
-    /** What takes the place of one {@linkplain #isByTopic by topic} while that cannot be served: it matches nothing. */
-    Constraint suspended() {
-        return of(id, Region.NOWHERE.id(), "", null, null, null);
-    }
-
-    public boolean isSuspended() {
-        return isByTopic() && digest().isEmpty() && descriptor.isEmpty();
-    }
-
-    /** The same, routed by another region. */
-    Constraint in(NeighborhoodId region) {
-        return new Constraint(id, region, descriptor, atEdge);
-    }
-
-    /** About how much memory geofence and content filter take. */
-    long bytes() {
-        return bytes(geofence())
-                + (contentFilter() == null
-                        ? 0
-                        : (long) CHARACTER_BYTES * contentFilter().expression().length());
-    }
-
-    static long bytes(@Nullable Geofence fence) {
-        if (fence instanceof StageArea stage) {
-            return stage.references().stream()
-                    .mapToLong(each -> REFERENCE_BYTES + (long) POSITION_BYTES * each.getNumPoints())
-                    .sum();
-        }
-        return fence instanceof Polygons polygons
-                ? (long) POSITION_BYTES * polygons.geometry().getNumPoints()
-                : fence == null ? 0 : CIRCLE_BYTES;
+    /** Returns the same demands under another name. */
+    default Constraint named(Name other) {
+        return this instanceof TestedAtEdge tested
+                ? tested.with(other, neighborhood())
+                : of(other, neighborhood(), descriptor(), null, null, null);
     }
 }

@@ -39,7 +39,7 @@ public final class ConstraintParser {
         }
     }
 
-    /** Each event has the name in a user property. */
+    /** The longest name of a subscription to events. Every event repeats that name in a user property. */
     private static final int MAX_EVENT_NAME = 256;
 
     private final DescriptorParser descriptors;
@@ -84,7 +84,7 @@ public final class ConstraintParser {
                 name -> properties.apply(name).stream().findFirst();
         if (demanding.stream().map(only).allMatch(Optional::isEmpty)) {
             return ids.isEmpty()
-                    ? new Valid(Constraint.NONE, Optional.empty())
+                    ? new Valid(new Constraint.Plain(), Optional.empty())
                     : new Invalid(
                             "no_neighborhood",
                             idProperty + ": given without " + names.neighborhood() + ", " + names.geofence() + " or "
@@ -137,7 +137,7 @@ public final class ConstraintParser {
         }
         Optional<String> text = property.apply(names.neighborhood());
         if (text.isEmpty()) {
-            // an exit may be anywhere
+            // The fix that causes an exit can be anywhere on Earth.
             NeighborhoodId region = detection == null ? routing(geofence) : Region.EARTH.id();
             return new Valid(Constraint.of(id, region, "", geofence, filter, detection), Optional.empty());
         }
@@ -157,7 +157,8 @@ public final class ConstraintParser {
         }
     }
 
-    /** One that follows is narrowed when its area is known, unless it is shared: all edges must mean one group. */
+    /** Returns the region by which routers select publications for a geofence. A geofence with a changing area begins
+     * with the whole Earth, and is narrowed later. A shared one is not, because all edges must name the same group. */
     private static NeighborhoodId routing(@Nullable Geofence geofence) {
         if (geofence == null) {
             return NeighborhoodId.EVERYWHERE;

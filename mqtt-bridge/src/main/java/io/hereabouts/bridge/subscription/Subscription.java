@@ -1,7 +1,10 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.geofence.Region;
+import io.hereabouts.model.geofence.StageArea;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
@@ -22,6 +25,10 @@ public record Subscription(
         String client, TopicFilter topicFilter, ShareName share, Constraint constraint, Options options) {
 
     private static final int LEVEL_BYTES = 100;
+    private static final int CIRCLE_BYTES = 2_000;
+    private static final int REFERENCE_BYTES = 500;
+    private static final int POSITION_BYTES = 200;
+    private static final int FILTER_CHARACTER_BYTES = 100;
 
     // Kafka and the routers keep a topic filter once for each partition, so an unusually long one counts many times.
     private static final int LONG_FILTER = 256;
@@ -40,7 +47,7 @@ public record Subscription(
 
     /** A subscription without constraint. */
     public static Subscription plain(String client, SubscribedFilter filter, Options options) {
-        return new Subscription(client, filter.topicFilter(), filter.share(), Constraint.NONE, options);
+        return new Subscription(client, filter.topicFilter(), filter.share(), new Constraint.Plain(), options);
     }
 
     public Key key() {
@@ -59,7 +66,7 @@ public record Subscription(
 
     /** Whether it is not a plain MQTT subscription. */
     public boolean isConstrained() {
-        return constraint.id() != null;
+        return constraint instanceof Constraint.Named;
     }
 
     /** False for a plain subscription to topics that begin with {@code $}: no publication is routed to it. */
@@ -107,8 +114,8 @@ public record Subscription(
 
     /** Geofence and content filter are part of a group's identity. */
     private ShareName groupName() {
-        return isShared() && !constraint.digest().isEmpty()
-                ? new ShareName(share.value() + "~" + constraint.digest())
+        return isShared() && constraint instanceof Constraint.TestedAtEdge tested
+                ? new ShareName(share.value() + "~" + tested.digest())
                 : share;
     }
 
@@ -131,17 +138,18 @@ public record Subscription(
 
     /** Whether its region changes with the area of its geofence. */
     boolean changesRegion() {
-        return constraint.follows() && neighborhood().isRegion() && !isShared() && constraint.detection() == null;
+        return constraint.hasChangingArea()
+                && neighborhood().isRegion()
+                && !isShared()
+                && constraint.detection() == null;
     }
 
     /** The same, routed by the region of this area; by none that has a location if it is null. */
     Subscription routedFor(@Nullable Area area) {
-        return new Subscription(
-                client,
-                topicFilter,
-                share,
-                constraint.in((area == null ? Region.NOWHERE : Region.of(area)).id()),
-                options);
+        Region region = area == null ? Region.NOWHERE : Region.of(area);
+        return constraint instanceof Constraint.TestedAtEdge tested
+                ? with(tested.with(tested.id(), region.id()))
+                : this;
     }
 
     /** An estimate of the subscription's memory in bytes. Each level of a topic filter is a node in a topic tree. */
@@ -152,6 +160,22 @@ public record Subscription(
                 + (long) LONG_FILTER_WEIGHT * Math.max(0, characters - LONG_FILTER)
                 + name().orElse("").length()
                 + constraint.descriptor().length()
-                + constraint.bytes();
+                + bytes(constraint.geofence())
+                + (constraint.contentFilter() == null
+                        ? 0
+                        : (long) FILTER_CHARACTER_BYTES
+                                * constraint.contentFilter().expression().length());
+    }
+
+    /** An estimate of the memory of a geofence in bytes; 0 for null. */
+    static long bytes(@Nullable Geofence fence) {
+        if (fence instanceof StageArea stage) {
+            return stage.references().stream()
+                    .mapToLong(each -> REFERENCE_BYTES + (long) POSITION_BYTES * each.getNumPoints())
+                    .sum();
+        }
+        return fence instanceof Polygons polygons
+                ? (long) POSITION_BYTES * polygons.geometry().getNumPoints()
+                : fence == null ? 0 : CIRCLE_BYTES;
     }
 }

@@ -14,12 +14,12 @@ import io.hereabouts.schemas.record.Framing;
 import java.util.List;
 import java.util.Optional;
 
-/** A subscription as the Kafka topic {@code sessions} has it. Stateless. */
+/** Encodes and decodes subscriptions for the Kafka topic {@code sessions}. Stateless. */
 public final class SubscriptionCodec {
 
     private SubscriptionCodec() {}
 
-    /** Its {@linkplain SessionKey#part part} of the session. */
+    /** Returns the {@linkplain SessionKey#part part} of the session key under which the subscription is stored. */
     public static String part(Subscription subscription) {
         return SessionKey.SUBSCRIPTION_PREFIX + subscription.filter().text() + "\0"
                 + subscription.name().orElse("");
@@ -33,9 +33,7 @@ public final class SubscriptionCodec {
                 subscription.name().orElse(""),
                 subscription.neighborhood().value(),
                 constraint.descriptor(),
-                constraint.id() == null
-                        ? NameKind.NEIGHBORHOOD_ID
-                        : constraint.id().kind(),
+                constraint instanceof Constraint.Named named ? named.id().kind() : NameKind.NEIGHBORHOOD_ID,
                 constraint.geofence() == null ? "" : GeofenceCodec.write(constraint.geofence()),
                 constraint.contentFilter() == null
                         ? ""
@@ -76,7 +74,7 @@ public final class SubscriptionCodec {
             throw new IllegalArgumentException("topic filter has more than " + TopicFilter.MAX_LEVELS + " levels");
         }
         Constraint constraint = stored.getNeighborhoodId().isEmpty()
-                ? Constraint.NONE
+                ? new Constraint.Plain()
                 : Constraint.of(
                         new Constraint.Name(stored.getNeighborhoodId(), stored.getNameKind()),
                         NeighborhoodId.of(stored.getNeighborhood()),

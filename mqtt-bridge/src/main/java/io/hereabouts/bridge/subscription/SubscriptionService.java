@@ -235,7 +235,8 @@ public final class SubscriptionService {
 
     /** Makes a subscription match nothing, at once. For the edge's thread. */
     public void suspend(Subscription served) {
-        subscriptions.restore(served.with(served.constraint().suspended()), runtime.now());
+        subscriptions.restore(
+                served.with(new Constraint.Suspended(((Constraint.Named) served.constraint()).id())), runtime.now());
         var unused = sessions.store(served.client());
     }
 

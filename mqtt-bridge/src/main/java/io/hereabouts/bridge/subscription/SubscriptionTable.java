@@ -259,7 +259,7 @@ public final class SubscriptionTable {
             return List.of();
         }
         Area before = area == null ? resolvedAreas.remove(id) : resolvedAreas.put(id, area);
-        memory.add(areaUsers.get(id), Constraint.bytes(area) - Constraint.bytes(before));
+        memory.add(areaUsers.get(id), Subscription.bytes(area) - Subscription.bytes(before));
         return reindex(ofResolvedArea.getOrDefault(id, Set.of()));
     }
 

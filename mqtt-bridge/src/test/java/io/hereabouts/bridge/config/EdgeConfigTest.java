@@ -83,8 +83,7 @@ class EdgeConfigTest {
                         "edge.queue-bytes",
                         "edge.buffer-bytes",
                         "qos0Bytes",
-                        "edge.max-payload",
-                        "mqtt.max-packet is '0', expected 1048576 to 268435460",
+                        "mqtt.max-packet is '0', expected 1024 to 1800000",
                         "edge.retained-bytes",
                         "neighborhood.max-bytes is '524289', expected at most 524288");
     }

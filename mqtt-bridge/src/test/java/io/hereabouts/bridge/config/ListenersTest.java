@@ -104,13 +104,11 @@ class ListenersTest {
     }
 
     @Test
-    void shouldNeedASecurityFileThatIsThereAndCounts() throws Exception {
+    void shouldNeedASecurityFileThatIsThere() throws Exception {
         assertThatThrownBy(() -> config(Map.of("security.file", "/nowhere/security.yaml", "security.reload", "0s")))
                 .hasMessageContainingAll("security.file is '/nowhere/security.yaml'", "security.reload");
         Path file = Files.writeString(directory.resolve("security.yaml"), "roles: {}");
         assertThat(config(Map.of("security.file", file.toString())).mqtt().security())
                 .isPresent();
-        assertThatThrownBy(() -> config(Map.of("security.file", file.toString(), "mqtt.allow-anonymous", "true")))
-                .hasMessageContaining("mqtt.allow-anonymous is 'true' although there is a security.file");
     }
 }

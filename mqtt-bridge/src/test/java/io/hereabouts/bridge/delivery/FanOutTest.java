@@ -48,7 +48,7 @@ class FanOutTest {
                 client,
                 TopicFilter.parse(filter),
                 ShareName.NONE,
-                n.isEverywhere() ? Constraint.NONE : Constraint.of(id, n, ""),
+                n.isEverywhere() ? new Constraint.Plain() : Constraint.of(id, n, ""),
                 new Subscription.Options(qos, noLocal, false, 0, si));
     }
 

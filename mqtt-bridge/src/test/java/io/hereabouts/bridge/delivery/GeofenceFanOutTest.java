@@ -65,7 +65,7 @@ class GeofenceFanOutTest {
     private static Subscription subscription(
             String client, String filter, String name, @Nullable Geofence fence, @Nullable String expression) {
         Constraint constraint = fence == null && expression == null
-                ? Constraint.NONE
+                ? new Constraint.Plain()
                 : Constraint.of(
                         new Constraint.Name(name, NameKind.GEOFENCE_ID),
                         fence == null

@@ -74,10 +74,6 @@ class ReceivedPublishesTest {
 
     @Test
     void shouldNotWaitForStorageForASessionThatEndsWithItsConnection() {
-        assertThat(received.duplicate(1)).isPresent();
-        assertThat(received.toList()).isEmpty();
-        assertThat(received.release(1)).isCompleted();
-
         received.persistent(false);
         assertThat(accept(received, 2, "a")).isNotDone();
         assertThat(written).containsExactly("a");

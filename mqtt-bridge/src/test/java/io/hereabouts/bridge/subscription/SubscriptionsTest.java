@@ -87,16 +87,15 @@ class SubscriptionsTest {
     }
 
     @Test
-    void shouldGrantAPlainSubscriptionOnceThatIsNotActiveInTime() {
+    void shouldRefuseAPlainSubscriptionThatIsNotActiveInTime() {
         PendingSubscription subscribing = begin(plain("c", "a"), 0);
         subscriptions.tick(TIMEOUT);
         subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
 
         assertThat(log)
-                .filteredOn(line -> line.startsWith("ready"))
-                .containsExactly(
-                        "ready c a is not active yet for publications with an entity: the resolver has not answered");
-        assertThat(subscriptions.commit(subscribing)).isTrue();
+                .anyMatch(line -> line.contains("subscription not active after"))
+                .contains("withdraw * a");
+        assertThat(subscriptions.commit(subscribing)).isFalse();
     }
 
     @Test
