@@ -236,7 +236,7 @@ class OneBrokerIT {
     }
 
     /** A connected client of either MQTT version, with a persistent session and a will. Each version has its own topics. */
-    private final class Client {
+    private static final class Client {
 
         final List<String> received = new CopyOnWriteArrayList<>();
 

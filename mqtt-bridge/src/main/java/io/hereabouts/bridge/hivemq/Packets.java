@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.hivemq;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
 import com.google.common.primitives.ImmutableIntArray;
 import com.hivemq.codec.encoder.mqtt5.Mqtt5PayloadFormatIndicator;
 import com.hivemq.configuration.entity.mqtt.MqttConfigurationDefaults;
@@ -120,12 +121,10 @@ final class Packets {
         return new UnsubscribePacket(unsubscribe.getTopics(), decode(unsubscribe.getUserProperties()));
     }
 
+    /** Returns a view, because a copy would double the memory of a CONNECT that is not authenticated yet. */
     private static UserProperties decode(Mqtt5UserProperties properties) {
-        List<UserProperty> all = new ArrayList<>(properties.asList().size());
-        for (MqttUserProperty property : properties.asList()) {
-            all.add(new UserProperty(property.getName(), property.getValue()));
-        }
-        return new UserProperties(all);
+        return new UserProperties(
+                Lists.transform(properties.asList(), each -> new UserProperty(each.getName(), each.getValue())));
     }
 
     private static ByteBuffer payload(byte @Nullable [] bytes) {
