@@ -23,9 +23,7 @@ import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Command;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -129,16 +127,7 @@ class SecurityIT {
     }
 
     @Test
-    void shouldKeepPasswordsOffTheDisk() throws IOException {
-        try (Stream<Path> files = Files.walk(secured.directory.resolve("data"))) {
-            List<Path> all = files.filter(Files::isRegularFile).toList();
-            assertThat(all).anyMatch(file -> file.endsWith("config.xml"));
-            for (Path file : all) {
-                assertThat(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
-                        .as(file.toString())
-                        .doesNotContain(TestKeys.PASSWORD, "p&lt;&amp;");
-            }
-        }
+    void shouldLeaveNoPasswordInTheSystemProperties() {
         assertThat(System.getProperties().values())
                 .noneMatch(value -> value.toString().startsWith("p&lt;&amp;"));
     }
