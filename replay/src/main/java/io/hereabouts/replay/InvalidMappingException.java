@@ -2,7 +2,7 @@ package io.hereabouts.replay;
 
 import java.util.List;
 
-/** A mapping that is refused, with everything that is wrong with it; each line begins with the key. */
+/** Thrown when a mapping is invalid. The message has the line, the key and the reason of each problem. */
 public final class InvalidMappingException extends Exception {
 
     private static final long serialVersionUID = 1L;

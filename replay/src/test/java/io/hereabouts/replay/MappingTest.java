@@ -85,7 +85,7 @@ class MappingTest {
                  "payload": {"columns": ["v"], "template": "x"}}""");
 
         assertThat(e.problems())
-                .extracting(line -> line.substring(0, line.indexOf(':')))
+                .extracting(line -> line.split(": ", 3)[1])
                 .containsExactlyInAnyOrder(
                         "colour",
                         "entity",
@@ -99,7 +99,7 @@ class MappingTest {
                         "separator",
                         "encoding",
                         "header");
-        assertThat(e).hasMessageContaining("time.zone: 'Europe/Berln' is no time zone");
+        assertThat(e).hasMessageContaining("line 3: time.zone: 'Europe/Berln' is no time zone");
     }
 
     @ParameterizedTest
@@ -107,15 +107,14 @@ class MappingTest {
             delimiter = '|',
             quoteCharacter = '\0',
             value = {
-                "not json|malformed JSON at line 1",
-                "[]|mapping: expected an object, found []",
-                "{}|entity: expected text, found nothing",
+                "not json|malformed JSON",
+                "{}|entity: is missing",
                 "{\"entity\": \"\"}|entity: expected text, found \"\"",
                 "{\"time\": 5}|time: expected an object, found 5",
                 "{\"payload\": {}}|payload: expected either 'columns' or 'template'",
                 "{\"time\": {\"columns\": [\"a\"], \"format\": \"epoch-millis\", \"zone\": \"UTC\"}}|time.zone: epoch-millis needs none",
                 "{\"time\": {\"columns\": [\"a\"], \"format\": \"iso\", \"gap\": \"skip\"}}|time.gap: expected one of refuse shift, found \"skip\"",
-                "{\"time\": {\"columns\": [\"a\"], \"format\": \"iso\"}}|time.zone: expected text, found nothing",
+                "{\"time\": {\"columns\": [\"a\"], \"format\": \"iso\"}}|time.zone: is missing",
                 "{\"time\": {\"columns\": [\"a\"], \"format\": \"QQQQQQQ\", \"zone\": \"UTC\"}}|time.format: ",
                 "{\"time\": {\"columns\": [\"a\", \"a\"]}}|time.columns: names a column twice",
                 "{\"entity\": \"a}b\"}|entity: '}' at index 1 closes nothing; write }} for a brace",
@@ -137,7 +136,7 @@ class MappingTest {
                 "{\"payload\": {\"template\": \"t\", \"numbers\": [\"t\"]}}|payload.numbers: goes with 'columns' only",
             })
     void shouldNameKeyAndValueOfWhatItRefuses(String json, String problem) {
-        assertThat(refused(json).problems()).anySatisfy(line -> assertThat(line).startsWith(problem));
+        assertThat(refused(json).problems()).anySatisfy(line -> assertThat(line).startsWith("line 1: " + problem));
     }
 
     @Test
@@ -147,7 +146,7 @@ class MappingTest {
                         {"entity": "{id}", "topic": "t", "time": {"columns": ["at"], "format": "epoch-millis"},
                          "payload": {"columns": ["v"]}, "header": ["id", "x"]}""")
                         .problems())
-                .containsExactly("header: lacks at, v");
+                .containsExactly("line 2: header: lacks at, v");
     }
 
     private static InvalidMappingException refused(String json) {

@@ -59,7 +59,7 @@ class RecordMapperTest {
     void shouldRefuseAMappingThatNeedsFiles() {
         assertThatThrownBy(() -> Mapping.parseForRecords("{\"format\": \"csv\", \"fileName\": \"(?<id>.*)\"}"))
                 .hasMessageContainingAll(
-                        "format: expected none", "fileName: goes with files only", "entity: expected text");
+                        "format: expected none", "fileName: goes with files only", "entity: is missing");
     }
 
     private static Publication map(String mapping, int partition, long offset, @Nullable String key, String value)

@@ -1,12 +1,12 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.config.InvalidFileException;
 import io.hereabouts.bridge.devices.DeviceMessage;
 import io.hereabouts.bridge.devices.DevicesFile;
 import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -88,7 +88,7 @@ public final class DevicesCommand {
                 return DevicesFile.parse(Files.readString(path), Settings.descriptorLimits(settings));
             } catch (IOException e) {
                 throw InputException.unreadable(path, e);
-            } catch (InvalidFileException e) {
+            } catch (InvalidDocumentException e) {
                 throw new InputException(path + ": " + e.getMessage());
             }
         }

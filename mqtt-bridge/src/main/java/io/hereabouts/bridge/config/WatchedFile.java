@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.config;
 
 import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ public final class WatchedFile<T> implements AutoCloseable {
 
     /** How a file is read. */
     public interface Format<T> {
-        T parse(String text) throws InvalidFileException;
+        T parse(String text) throws InvalidDocumentException;
 
         /** Returns another file that the content refers to. A change of that file also causes a reload. */
         default Optional<Path> included(T content) {
@@ -68,7 +69,7 @@ public final class WatchedFile<T> implements AutoCloseable {
             this.seenIncluded = included(content);
         } catch (IOException e) {
             throw new IllegalStateException(setting + " is '" + path + "', which cannot be read", e);
-        } catch (InvalidFileException e) {
+        } catch (InvalidDocumentException e) {
             throw new IllegalStateException(setting + " " + path + ": " + e.getMessage(), e);
         }
         this.timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-" + setting));
@@ -105,7 +106,7 @@ public final class WatchedFile<T> implements AutoCloseable {
             listeners.forEach(Runnable::run);
         } catch (IOException e) {
             refuse("cannot be read: " + e.getMessage());
-        } catch (InvalidFileException e) {
+        } catch (InvalidDocumentException e) {
             refuse(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error("Failed to reload {} {}", setting, path, e);

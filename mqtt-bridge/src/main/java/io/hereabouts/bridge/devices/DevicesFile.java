@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.devices;
 
-import io.hereabouts.bridge.config.InvalidFileException;
-import io.hereabouts.bridge.config.Yaml;
 import io.hereabouts.bridge.subscription.ConstraintParser;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.HashMap;
@@ -31,21 +31,22 @@ public record DevicesFile(List<PublishRule> publish, Map<String, ConstraintParse
         subscriptions = Map.copyOf(subscriptions);
     }
 
-    /** @throws InvalidFileException with line and reason of everything that is wrong */
-    public static DevicesFile parse(String yaml, DescriptorLimits limits) throws InvalidFileException {
+    /** @throws InvalidDocumentException with line and reason of everything that is wrong */
+    public static DevicesFile parse(String yaml, DescriptorLimits limits) throws InvalidDocumentException {
         ConstraintParser parser = new ConstraintParser(limits, KEYS);
-        return Yaml.read(yaml, "'publish' or 'subscriptions'", file -> {
+        return StrictObject.readYaml(yaml, "'publish' or 'subscriptions'", file -> {
             List<PublishRule> rules =
                     file.list("publish").stream().map(PublishRule::new).toList();
             Map<String, ConstraintParser.Valid> named = new HashMap<>();
-            file.mappings("subscriptions").forEach((name, written) -> subscription(name, written, parser)
+            file.objectsByName("subscriptions").forEach((name, written) -> subscription(name, written, parser)
                     .ifPresent(valid -> named.put(name, valid)));
-            file.done();
+            file.refuseUnknownKeys();
             return new DevicesFile(rules, named);
         });
     }
 
-    private static Optional<ConstraintParser.Valid> subscription(String name, Yaml written, ConstraintParser parser) {
+    private static Optional<ConstraintParser.Valid> subscription(
+            String name, StrictObject written, ConstraintParser parser) {
         if (name.isEmpty() || name.chars().anyMatch(c -> "/+#".indexOf(c) >= 0 || Character.isISOControl(c))) {
             written.problem("", "expected a name that is one topic level, without '/', '+' and '#'");
             return Optional.empty();
@@ -55,7 +56,7 @@ public record DevicesFile(List<PublishRule> publish, Map<String, ConstraintParse
                 List.of(KEYS.neighborhood(), KEYS.geofence(), KEYS.contentFilter(), "detect", "dwell", "hysteresis")) {
             written.textOrJson(key).ifPresent(value -> properties.put(key, List.of(value)));
         }
-        written.done();
+        written.refuseUnknownKeys();
         if (Stream.of(KEYS.neighborhood(), KEYS.geofence(), KEYS.contentFilter())
                 .noneMatch(written::has)) {
             written.problem("", "expected neighborhood, geofence or content-filter");

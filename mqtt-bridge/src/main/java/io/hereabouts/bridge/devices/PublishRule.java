@@ -1,11 +1,11 @@
 package io.hereabouts.bridge.devices;
 
 import com.fasterxml.jackson.core.JsonPointer;
-import io.hereabouts.bridge.config.Yaml;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Template;
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.util.HashMap;
 import java.util.List;
@@ -41,15 +41,15 @@ public final class PublishRule {
     private final @Nullable Pointers location;
 
     /** Reads a rule, which must not be used if that has added a problem to the file. */
-    PublishRule(Yaml written) {
+    PublishRule(StrictObject written) {
         written.needed("topic");
         Optional<TopicPattern> pattern = written.parsed("topic", TopicPattern::new);
         this.path = written.path();
         this.topic = pattern.orElseGet(() -> new TopicPattern("#"));
         this.entity = written.parsed("entity", pattern.isPresent() ? this::template : Template::parse)
                 .orElse(null);
-        this.location = written.mapping("location").map(PublishRule::pointers).orElse(null);
-        written.done();
+        this.location = written.object("location").map(PublishRule::pointers).orElse(null);
+        written.refuseUnknownKeys();
     }
 
     private Template template(String text) {
@@ -78,7 +78,7 @@ public final class PublishRule {
         };
     }
 
-    private static Pointers pointers(Yaml written) {
+    private static Pointers pointers(StrictObject written) {
         written.needed("lon");
         written.needed("lat");
         Pointers pointers = new Pointers(
@@ -86,7 +86,7 @@ public final class PublishRule {
                 written.parsed("lat", PublishRule::pointer).orElse(JsonPointer.empty()),
                 written.parsed("time", PublishRule::pointer).orElse(null),
                 written.parsed("accuracy", PublishRule::pointer).orElse(null));
-        written.done();
+        written.refuseUnknownKeys();
         return pointers;
     }
 

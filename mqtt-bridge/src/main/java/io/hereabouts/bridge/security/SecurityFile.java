@@ -1,14 +1,14 @@
 package io.hereabouts.bridge.security;
 
-import io.hereabouts.bridge.config.InvalidFileException;
 import io.hereabouts.bridge.config.WatchedFile;
-import io.hereabouts.bridge.config.Yaml;
 import io.hereabouts.bridge.security.Policy.User;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Template;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import java.nio.file.Path;
@@ -36,13 +36,13 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
     }
 
     @Override
-    public Policy parse(String text) throws InvalidFileException {
-        return Yaml.read(text, "'users' and 'roles'", this::policy);
+    public Policy parse(String text) throws InvalidDocumentException {
+        return StrictObject.readYaml(text, "'users' and 'roles'", this::policy);
     }
 
-    private Policy policy(Yaml file) {
+    private Policy policy(StrictObject file) {
         Map<String, NeighborhoodDescriptor> named = new LinkedHashMap<>();
-        file.mappings("neighborhoods").forEach((name, written) -> {
+        file.objectsByName("neighborhoods").forEach((name, written) -> {
             try {
                 named.put(name, descriptors.parse(written.json()));
             } catch (InvalidDescriptorException e) {
@@ -51,50 +51,48 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         });
         Map<String, Role> roles = new LinkedHashMap<>();
 
-        file.mappings("roles").forEach((name, written) -> roles.put(name, role(written, named)));
+        file.objectsByName("roles").forEach((name, written) -> roles.put(name, role(written, named)));
         Map<String, User> users = new LinkedHashMap<>();
-        file.mappings("users").forEach((name, written) -> users.put(name, user(written, roles.keySet())));
+        file.objectsByName("users").forEach((name, written) -> users.put(name, user(written, roles.keySet())));
         Optional<Set<String>> certificates =
-                file.mapping("certificates").map(written -> onlyRoles(written, roles.keySet()));
-        Optional<Set<String>> anonymous = file.mapping("anonymous").map(written -> onlyRoles(written, roles.keySet()));
+                file.object("certificates").map(written -> onlyRoles(written, roles.keySet()));
+        Optional<Set<String>> anonymous = file.object("anonymous").map(written -> onlyRoles(written, roles.keySet()));
         String takeover = file.text("takeover").orElse("same-user");
         if (!takeover.equals("same-user") && !takeover.equals("anyone")) {
             file.problem("takeover", "is '" + takeover + "', expected same-user or anyone");
         }
-        Optional<TokenRules> rules = file.mapping("jwt").flatMap(written -> tokens.read(written, roles.keySet()));
-        file.done();
+        Optional<TokenRules> rules = file.object("jwt").flatMap(written -> tokens.read(written, roles.keySet()));
+        file.refuseUnknownKeys();
         return new Policy(users, certificates, anonymous, rules, takeover.equals("same-user"), roles);
     }
 
-    private static User user(Yaml written, Set<String> roles) {
+    private static User user(StrictObject written, Set<String> roles) {
         Optional<PasswordHash> password = written.parsed("password", PasswordHash::parse);
         Optional<Location> location = written.parsed("location", GeofenceCodec::readLocation);
         return new User(password, onlyRoles(written, roles), location);
     }
 
-    private static Set<String> onlyRoles(Yaml written, Set<String> known) {
+    private static Set<String> onlyRoles(StrictObject written, Set<String> known) {
         Set<String> roles = roles(written, known);
-        written.done();
+        written.refuseUnknownKeys();
         return roles;
     }
 
     /** The roles that are listed. It is a problem if there is no list, or if the file does not define one of them. */
-    static Set<String> roles(Yaml written, Set<String> known) {
+    static Set<String> roles(StrictObject written, Set<String> known) {
         Set<String> roles = written.words("roles");
-        if (!written.has("roles")) {
-            written.problem("roles", "is missing");
-        }
+        written.require("roles");
         roles.stream()
                 .filter(name -> !known.contains(name))
                 .forEach(name -> written.problem("roles", "has '" + name + "', which is no role of this file"));
         return roles;
     }
 
-    private static Role role(Yaml written, Map<String, NeighborhoodDescriptor> named) {
+    private static Role role(StrictObject written, Map<String, NeighborhoodDescriptor> named) {
         List<Role.PublishGrant> publish = new ArrayList<>();
-        for (Yaml grant : written.list("publish")) {
+        for (StrictObject grant : written.list("publish")) {
             boolean anything = grant.is("about", "anything");
-            Optional<Yaml> about = anything ? Optional.empty() : grant.mapping("about");
+            Optional<StrictObject> about = anything ? Optional.empty() : grant.object("about");
             List<EntityPattern.Form> ids = new ArrayList<>();
             List<Category> categories = new ArrayList<>();
             List<NeighborhoodDescriptor> neighborhoodsOf = new ArrayList<>();
@@ -108,33 +106,33 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
                 if (ids.isEmpty() && categories.isEmpty() && neighborhoodsOf.isEmpty()) {
                     a.problem("", "expected entities, categories or neighborhoods, or the word 'anything'");
                 }
-                a.done();
+                a.refuseUnknownKeys();
             });
 
             publish.add(new Role.PublishGrant(topics(grant), anything, ids, categories, neighborhoodsOf));
-            grant.done();
+            grant.refuseUnknownKeys();
         }
         List<Role.SubscribeGrant> subscribe = new ArrayList<>();
-        for (Yaml grant : written.list("subscribe")) {
+        for (StrictObject grant : written.list("subscribe")) {
             SubscribeScope within = within(grant, named);
             subscribe.add(new Role.SubscribeGrant(
                     topics(grant), within, grant.flag("geofences"), grant.allParsed("groups", ReservedGroup::parse)));
-            grant.done();
+            grant.refuseUnknownKeys();
         }
         boolean relays = written.flag("relays");
         Set<Permission> permissions = Set.copyOf(written.allParsed("permissions", Permission::parse));
-        written.done();
+        written.refuseUnknownKeys();
         return new Role(publish, subscribe, relays, permissions);
     }
 
-    private static SubscribeScope within(Yaml grant, Map<String, NeighborhoodDescriptor> named) {
+    private static SubscribeScope within(StrictObject grant, Map<String, NeighborhoodDescriptor> named) {
         if (grant.is("within", "plain")) {
             if (grant.flag("geofences")) {
                 grant.problem("geofences", "is true, but 'within: plain' allows no spatial subscription");
             }
             return new SubscribeScope.Plain();
         }
-        Yaml within = grant.mapping("within").orElse(null);
+        StrictObject within = grant.object("within").orElse(null);
         if (within == null) {
             return new SubscribeScope.Everywhere();
         }
@@ -143,15 +141,13 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         if (neighborhoods.isEmpty() && categories.isEmpty()) {
             within.problem("", "expected neighborhoods or categories");
         }
-        within.done();
+        within.refuseUnknownKeys();
         return new SubscribeScope.Some(
                 neighborhoods.stream().map(NeighborhoodDescriptor::id).toList(), categories);
     }
 
-    private static List<Template> topics(Yaml grant) {
-        if (!grant.has("topics")) {
-            grant.problem("topics", "is missing");
-        }
+    private static List<Template> topics(StrictObject grant) {
+        grant.require("topics");
         return grant.allParsed("topics", text -> {
             Template template = GrantVariables.parse(text);
             if (text.startsWith("$share/")) {
@@ -166,7 +162,8 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         });
     }
 
-    private static List<NeighborhoodDescriptor> neighborhoodsOf(Yaml at, Map<String, NeighborhoodDescriptor> named) {
+    private static List<NeighborhoodDescriptor> neighborhoodsOf(
+            StrictObject at, Map<String, NeighborhoodDescriptor> named) {
         return at.allParsed("neighborhoods", name -> {
             NeighborhoodDescriptor found = named.get(name);
             if (found == null) {

@@ -6,8 +6,8 @@ import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
-import io.hereabouts.bridge.config.Yaml;
 import io.hereabouts.runtime.ops.Urls;
+import io.hereabouts.runtime.settings.StrictObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.MalformedURLException;
@@ -49,13 +49,11 @@ final class TokenFile {
         return directory.resolve(file);
     }
 
-    Optional<TokenRules> read(Yaml jwt, Set<String> roles) {
+    Optional<TokenRules> read(StrictObject jwt, Set<String> roles) {
         String issuer = jwt.needed("issuer");
         String audience = jwt.needed("audience");
         Set<String> algorithms = jwt.words("algorithms");
-        if (!jwt.has("algorithms")) {
-            jwt.problem("algorithms", "is missing");
-        }
+        jwt.require("algorithms");
         algorithms.stream()
                 .filter(name -> !ALGORITHMS.contains(name))
                 .forEach(name -> jwt.problem(
@@ -78,7 +76,7 @@ final class TokenFile {
         Optional<JWKSource<SecurityContext>> keys = keys(jwt);
         Duration clockSkew = skew;
         Set<String> pinned = new LinkedHashSet<>(algorithms);
-        jwt.done();
+        jwt.refuseUnknownKeys();
         return keys.map(source -> new TokenRules(
                 new TokenRules.Expected(
                         jwt.text("jwks-url").or(() -> jwt.text("jwks-file")).orElse(""),
@@ -92,7 +90,7 @@ final class TokenFile {
                 clock));
     }
 
-    private Optional<JWKSource<SecurityContext>> keys(Yaml jwt) {
+    private Optional<JWKSource<SecurityContext>> keys(StrictObject jwt) {
         Optional<String> file = jwt.text("jwks-file");
         Optional<String> url = jwt.text("jwks-url");
         if (file.isPresent() == url.isPresent()) {
@@ -102,7 +100,7 @@ final class TokenFile {
         return file.isPresent() ? fromFile(jwt, file.get()) : url.flatMap(u -> fromUrl(jwt, u));
     }
 
-    private Optional<JWKSource<SecurityContext>> fromFile(Yaml jwt, String file) {
+    private Optional<JWKSource<SecurityContext>> fromFile(StrictObject jwt, String file) {
         try {
             JWKSet keys = JWKSet.parse(Files.readString(resolve(file)));
             if (keys.getKeys().isEmpty()) {
@@ -117,7 +115,7 @@ final class TokenFile {
         return Optional.empty();
     }
 
-    private static Optional<JWKSource<SecurityContext>> fromUrl(Yaml jwt, String text) {
+    private static Optional<JWKSource<SecurityContext>> fromUrl(StrictObject jwt, String text) {
         try {
             URL url = URI.create(text).toURL();
             if (!url.getProtocol().equals("https") && !isLoopback(url)) {

@@ -6,7 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.code_intelligence.jazzer.mutation.annotation.NotNull;
 import com.code_intelligence.jazzer.mutation.annotation.WithLength;
 import com.code_intelligence.jazzer.mutation.annotation.WithUtf8Length;
-import io.hereabouts.bridge.config.InvalidFileException;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.testkit.fuzz.InputLimits;
 import java.nio.ByteBuffer;
@@ -61,7 +61,7 @@ class DeviceRulesFuzzTest {
             DevicesFile rules;
             try {
                 rules = DevicesFile.parse(file, DescriptorLimits.DEFAULT);
-            } catch (InvalidFileException refused) {
+            } catch (InvalidDocumentException refused) {
                 return;
             }
             PublishRule.Match match = rules.match(new DeviceMessage(topic, ByteBuffer.wrap(payload), "client", "user"));

@@ -3,8 +3,8 @@ package io.hereabouts.bridge.devices;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.bridge.config.InvalidFileException;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ class DevicesFileTest {
 
     private static final String LOCATED = "publish: [{topic: t, location: {lon: /x, lat: /y, time: /t, accuracy: /a}}]";
 
-    private static RuleReport report(String yaml, String topic, String payload) throws InvalidFileException {
+    private static RuleReport report(String yaml, String topic, String payload) throws InvalidDocumentException {
         return RuleReport.of(
                 DevicesFile.parse(yaml, DescriptorLimits.DEFAULT),
                 new DeviceMessage(topic, StandardCharsets.UTF_8.encode(payload), "c1", "ann"));
@@ -140,7 +140,7 @@ class DevicesFileTest {
                         "line 4: publish[1].entity: has {c}",
                         "line 5: publish[1].location.lon: is 'lon', expected a JSON Pointer",
                         "line 5: publish[1].location.lat: is missing",
-                        "line 6: publish[2].topc: is no key here",
+                        "line 6: publish[2].topc: unknown key",
                         "line 7: publish[3].topic: expected at most one",
                         "line 9: subscriptions.a/b: expected a name",
                         "line 10: subscriptions.c: geofence: expected CIRCLE");

@@ -2,7 +2,7 @@ package io.hereabouts.bridge.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.config.InvalidFileException;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ class AclTest {
                     .parse(file)
                     .acl(new Identity(client, user), Set.of(roles))
                     .digest(user);
-        } catch (InvalidFileException e) {
+        } catch (InvalidDocumentException e) {
             throw new IllegalStateException(e);
         }
     }

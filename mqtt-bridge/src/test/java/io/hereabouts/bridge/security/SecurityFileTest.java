@@ -3,12 +3,12 @@ package io.hereabouts.bridge.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.bridge.config.InvalidFileException;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ class SecurityFileTest {
                   - {topics: 'own/${username}'}
             """;
 
-    private static Policy parse(String text) throws InvalidFileException {
+    private static Policy parse(String text) throws InvalidDocumentException {
         return new SecurityFile(DESCRIPTORS, new TokenFile(Path.of("/nowhere"), Clock.systemUTC())).parse(text);
     }
 
@@ -195,11 +195,11 @@ class SecurityFileTest {
                 uesrs: {}
                 """;
         assertThatThrownBy(() -> parse(bad))
-                .isInstanceOf(InvalidFileException.class)
+                .isInstanceOf(InvalidDocumentException.class)
                 .hasMessageContainingAll(
                         "users.alice.password: is no bcrypt or Argon2id hash",
                         "users.alice.roles: has 'pilot', which is no role of this file",
-                        "users.alice.rolls: is no key here",
+                        "users.alice.rolls: unknown key",
                         "users.bob.roles: is missing",
                         "neighborhoods.bad: $.stages",
                         "jwt.audience: is missing",
@@ -215,14 +215,14 @@ class SecurityFileTest {
                         "roles.driver.publish[1].about.neighborhoods: 'nowhere' is not among the neighborhoods",
                         "roles.driver.publish[2].about: expected entities, categories or neighborhoods",
                         "roles.driver.publish[3].topics: is missing",
-                        "roles.driver.subscribe[0].within.places: is no key here",
-                        "uesrs: is no key here")
+                        "roles.driver.subscribe[0].within.places: unknown key",
+                        "uesrs: unknown key")
                 .hasMessageNotContaining("secret");
     }
 
     @Test
     void shouldRefuseWhatIsNoSuchFile() {
-        assertThatThrownBy(() -> parse("roles: {a: {}\n")).isInstanceOf(InvalidFileException.class);
+        assertThatThrownBy(() -> parse("roles: {a: {}\n")).isInstanceOf(InvalidDocumentException.class);
         assertThatThrownBy(() -> parse("")).hasMessageContaining("expected a mapping");
         assertThatThrownBy(() -> parse("roles: {}\nroles: {}\n")).hasMessageContaining("uplicate");
         assertThatThrownBy(() -> parse("users: [alice]")).hasMessageContaining("users: expected a mapping");

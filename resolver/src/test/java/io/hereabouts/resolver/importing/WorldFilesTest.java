@@ -294,16 +294,16 @@ final class WorldFilesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{} | $.files: expected at least one file",
-                "{\"files\":[null]} | $.files[0]: expected an object",
-                "{\"files\":[{}]} | $.files[0].file: missing",
-                "{\"files\":[{\"file\":\"a\"}]} | $.files[0].category: missing",
-                "{\"files\":[{\"file\":\"a\",\"category\":{}}]} | $.files[0].category: expected one of",
-                "{\"files\":[{\"file\":\"a\",\"colour\":1}]} | $.files[0].colour: Unrecognized",
-                "{\"files\":[{\"file\":\"a\",\"category\":{\"osm\":true},\"duplicateIds\":\"x\"}]} | $.files[0].duplicateIds",
-                "{\"files\":[{\"file\":\"a\",\"category\":{\"osm\":true},\"csv\":{\"lon\":\"x\"}}]} | $.files[0].csv: expected lon and lat, or wkt",
-                "{\"files\":[{\"file\":\"a\",\"category\":{\"osmMapping\":\"none\"}}]} | $.files[0].category.osmMapping: ",
-                "{\"files\": | malformed JSON"
+                "{} | line 1: files: expected at least one file",
+                "{\"files\":[null]} | line 1: files[0]: expected an object",
+                "{\"files\":[{}]} | line 1: files[0].file: is missing",
+                "{\"files\":[{\"file\":\"a\"}]} | line 1: files[0].category: is missing",
+                "{\"files\":[{\"file\":\"a\",\"category\":{}}]} | line 1: files[0].category: expected one of",
+                "{\"files\":[{\"file\":\"a\",\"colour\":1}]} | line 1: files[0].colour: unknown key",
+                "{\"files\":[{\"file\":\"a\",\"category\":{\"osm\":true},\"duplicateIds\":\"x\"}]} | line 1: files[0].duplicateIds",
+                "{\"files\":[{\"file\":\"a\",\"category\":{\"osm\":true},\"csv\":{\"lon\":\"x\"}}]} | line 1: files[0].csv: expected lon and lat, or wkt",
+                "{\"files\":[{\"file\":\"a\",\"category\":{\"osmMapping\":\"none\"}}]} | line 1: files[0].category.osmMapping: ",
+                "{\"files\": | line 1: malformed JSON"
             })
     void shouldRefuseBadManifest(String text, String problem) {
         assertThatThrownBy(() -> WorldManifest.parse(text, directory))
@@ -322,7 +322,7 @@ final class WorldFilesTest {
 
         assertThat(ReadFile.of(files.get(0)).ids()).containsExactly("p/1", "p/2");
         assertThatThrownBy(() -> WorldManifest.parse("{\"files\": [" + entry + "," + entry + "]}", directory))
-                .hasMessage("$.files[1].id.prefix: an earlier file is numbered under 'p/' too");
+                .hasMessage("line 1: files[1].id.prefix: an earlier file is numbered under 'p/' too");
     }
 
     private GeoJsonFile geoJson(ImportRules rules, String text) throws IOException {

@@ -1,9 +1,5 @@
 package io.hereabouts.resolver.importing.manifest;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.resolver.importing.CategoryRule;
 import io.hereabouts.resolver.importing.CsvLayout;
@@ -12,6 +8,8 @@ import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import io.hereabouts.resolver.importing.OsmCategories;
 import io.hereabouts.resolver.importing.WorldFile;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.settings.StrictObject;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -20,10 +18,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * A JSON text that says which files make a world and by which rules each is read.
@@ -48,195 +45,142 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorldManifest {
 
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
-
     private WorldManifest() {}
 
     /**
-     * The files of a manifest.
+     * Reads a manifest, and returns its files in order.
      *
-     * @param directory what the file names are relative to
-     * @throws IllegalArgumentException naming the JSON path and what is wrong
+     * @param directory the directory to which the file names are relative
+     * @throws IllegalArgumentException with the line, the path and the reason of each problem
      */
     public static List<WorldFile> parse(String text, Path directory) {
-        Manifest manifest;
         try {
-            manifest = JSON.readValue(text, Manifest.class);
-        } catch (JsonMappingException e) {
-            String path = e.getPath().stream()
-                    .map(step -> step.getFieldName() == null ? "[" + step.getIndex() + "]" : "." + step.getFieldName())
-                    .collect(Collectors.joining("", "$", ""));
-            throw new IllegalArgumentException(path + ": " + e.getOriginalMessage(), e);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("malformed JSON: " + e.getOriginalMessage(), e);
-        }
-        if (manifest == null || manifest.files == null || manifest.files.isEmpty()) {
-            throw new IllegalArgumentException("$.files: expected at least one file");
-        }
-        List<WorldFile> files = new ArrayList<>();
-        Set<String> numberedPrefixes = new HashSet<>();
-        for (int i = 0; i < manifest.files.size(); i++) {
-            if (manifest.files.get(i) == null) {
-                throw new IllegalArgumentException("$.files[" + i + "]: expected an object, found null");
-            }
-            try {
-                Id id = manifest.files.get(i).id;
-                if (id != null && id.number && !numberedPrefixes.add(orEmpty(id.prefix))) {
-                    throw new IllegalArgumentException(
-                            "id.prefix: an earlier file is numbered under '" + id.prefix + "' too");
+            return StrictObject.readJson(text, "'files'", root -> {
+                List<StrictObject> entries = root.list("files");
+                if (entries.isEmpty()) {
+                    root.problem("files", "expected at least one file");
                 }
-                files.add(manifest.files.get(i).toFile(directory));
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("$.files[" + i + "]." + e.getMessage(), e);
-            }
-        }
-        return files;
-    }
-
-    private record Manifest(@Nullable List<Entry> files) {}
-
-    private record Entry(
-            @Nullable String file,
-            @Nullable Csv csv,
-            @Nullable String layer,
-            @Nullable Id id,
-            @Nullable Categories category,
-            @Nullable String duplicateIds,
-            boolean repair,
-            boolean moving) {
-
-        WorldFile toFile(Path directory) {
-            if (file == null) {
-                throw new IllegalArgumentException("file: missing");
-            }
-            Path path = directory.resolve(file);
-            try {
-                ImportRules rules = new ImportRules(
-                        id == null ? IdRule.ofFeature() : id.toRule(),
-                        categories(path, directory),
-                        duplicate(duplicateIds == null ? "last" : duplicateIds),
-                        repair,
-                        moving);
-                return FileFormats.of(path, csv == null ? null : csv.toLayout(moving), layer, rules);
-            } catch (IOException e) {
-                throw new IllegalArgumentException("file: cannot be read: " + e.getMessage(), e);
-            }
-        }
-
-        private CategoryRule categories(Path path, Path directory) throws IOException {
-            if (category != null) {
-                return category.toRule(directory);
-            }
-            if (csv == null && FileFormats.isOsm(path)) {
-                return CategoryRule.osmTags();
-            }
-            throw new IllegalArgumentException("category: missing");
-        }
-
-        private static DuplicateIds duplicate(String word) {
-            return switch (word) {
-                case "last" -> DuplicateIds.LAST_WINS;
-                case "first" -> DuplicateIds.FIRST_WINS;
-                case "refuse" -> DuplicateIds.REFUSE;
-                default ->
-                    throw new IllegalArgumentException("duplicateIds: expected last, first or refuse, found " + word);
-            };
+                root.refuseUnknownKeys();
+                Set<String> numberedPrefixes = new HashSet<>();
+                List<WorldFile> files = new ArrayList<>();
+                entries.forEach(
+                        entry -> file(entry, directory, numberedPrefixes).ifPresent(files::add));
+                return files;
+            });
+        } catch (InvalidDocumentException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
-    private record Id(@Nullable String property, @Nullable String prefix, boolean number) {
-
-        IdRule toRule() {
-            try {
-                return new IdRule(property, orEmpty(prefix), number);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("id: " + e.getMessage(), e);
+    private static Optional<WorldFile> file(StrictObject entry, Path directory, Set<String> numberedPrefixes) {
+        Path path = entry.require("file").parsed("file", directory::resolve).orElse(null);
+        boolean repair = entry.flag("repair");
+        boolean moving = entry.flag("moving");
+        String layer = entry.text("layer").orElse(null);
+        CsvLayout csv =
+                entry.object("csv").flatMap(layout -> csv(layout, moving)).orElse(null);
+        IdRule id =
+                entry.object("id").flatMap(rule -> id(rule, numberedPrefixes)).orElse(IdRule.ofFeature());
+        CategoryRule category = entry.object("category")
+                .flatMap(rule -> category(rule, directory))
+                .orElse(CategoryRule.osmTags());
+        DuplicateIds duplicates =
+                switch (entry.oneOf("duplicateIds", "last", "first", "refuse")) {
+                    case "first" -> DuplicateIds.FIRST_WINS;
+                    case "refuse" -> DuplicateIds.REFUSE;
+                    default -> DuplicateIds.LAST_WINS;
+                };
+        entry.refuseUnknownKeys();
+        if (path == null || (csv == null && entry.has("csv"))) {
+            return Optional.empty();
+        }
+        try {
+            if (!entry.has("category") && (csv != null || !FileFormats.isOsm(path))) {
+                entry.require("category");
+                return Optional.empty();
             }
+            return Optional.of(
+                    FileFormats.of(path, csv, layer, new ImportRules(id, category, duplicates, repair, moving)));
+        } catch (IOException e) {
+            entry.problem("file", "cannot be read: " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            entry.problem("", String.valueOf(e.getMessage()));
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<IdRule> id(StrictObject id, Set<String> numberedPrefixes) {
+        String property = id.has("property") ? textOrEmpty(id, "property") : null;
+        String prefix = textOrEmpty(id, "prefix");
+        boolean number = id.flag("number");
+        id.refuseUnknownKeys();
+        if (number && !numberedPrefixes.add(prefix)) {
+            id.problem("prefix", "an earlier file is numbered under '" + prefix + "' too");
+        }
+        return id.attempt("", () -> new IdRule(property, prefix, number));
+    }
+
+    private static Optional<CategoryRule> category(StrictObject category, Path directory) {
+        String under = textOrEmpty(category, "under");
+        long ways = Stream.of("constant", "property", "osmMapping")
+                .filter(category::has)
+                .count();
+        if (ways != (category.flag("osm") ? 0 : 1)) {
+            category.problem("", "expected one of constant, property, osm and osmMapping");
+        }
+        category.refuseUnknownKeys();
+        return ways == 0
+                ? Optional.of(CategoryRule.osmTags())
+                : category.parsed("constant", name -> CategoryRule.constant(Category.of(name)))
+                        .or(() -> category.parsed("property", name -> CategoryRule.ofProperty(name, under)))
+                        .or(() -> category.parsed("osmMapping", name -> osmMapping(directory.resolve(name))));
+    }
+
+    private static CategoryRule osmMapping(Path file) {
+        try {
+            return OsmCategories.parse(Files.readString(file));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
         }
     }
 
-    private record Categories(
-            @Nullable String constant,
-            @Nullable String property,
-            @Nullable String under,
-            boolean osm,
-            @Nullable String osmMapping) {
-
-        CategoryRule toRule(Path directory) {
-            int ways = (constant == null ? 0 : 1)
-                    + (property == null ? 0 : 1)
-                    + (osm ? 1 : 0)
-                    + (osmMapping == null ? 0 : 1);
-            if (ways != 1) {
-                throw new IllegalArgumentException("category: expected one of constant, property, osm and osmMapping");
-            }
-            if (osmMapping != null) {
-                return mapping(directory.resolve(osmMapping));
-            }
-            if (constant != null) {
-                return CategoryRule.constant(Category.of(constant));
-            }
-            return property == null ? CategoryRule.osmTags() : CategoryRule.ofProperty(property, orEmpty(under));
+    private static Optional<CsvLayout> csv(StrictObject csv, boolean moving) {
+        String separator = csv.text("separator").orElse(",");
+        if (separator.length() != 1) {
+            csv.problem("separator", "expected one character, found '" + separator + "'");
         }
+        boolean decimalComma = csv.flag("decimalComma");
+        boolean multiline = csv.flag("multiline");
+        Charset charset = csv.parsed("encoding", WorldManifest::charset).orElse(StandardCharsets.UTF_8);
+        Optional<CsvLayout> layout = csv.attempt(
+                "", () -> new CsvLayout(place(csv, moving), separator.charAt(0), decimalComma, charset, multiline));
+        csv.refuseUnknownKeys();
+        return layout;
+    }
 
-        private static CategoryRule mapping(Path file) {
-            try {
-                return OsmCategories.parse(Files.readString(file));
-            } catch (IOException | IllegalArgumentException e) {
-                throw new IllegalArgumentException("category.osmMapping: " + file + ": " + e.getMessage(), e);
-            }
+    private static CsvLayout.Place place(StrictObject csv, boolean moving) {
+        List<String> keys = Stream.of("lon", "lat", "wkt").filter(csv::has).toList();
+        if (keys.equals(List.of("lon", "lat"))) {
+            return new CsvLayout.LonLat(csv.needed("lon"), csv.needed("lat"));
+        }
+        if (keys.equals(List.of("wkt"))) {
+            return new CsvLayout.Wkt(csv.needed("wkt"));
+        }
+        if (keys.isEmpty() && moving) {
+            return new CsvLayout.Nowhere();
+        }
+        throw new IllegalArgumentException("expected lon and lat, or wkt, to name the columns");
+    }
+
+    private static Charset charset(String name) {
+        try {
+            return Charset.forName(name);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("unknown encoding '" + name + "'", e);
         }
     }
 
-    private record Csv(
-            @Nullable String lon,
-            @Nullable String lat,
-            @Nullable String wkt,
-            @Nullable String separator,
-            boolean decimalComma,
-            @Nullable String encoding,
-            boolean multiline) {
-
-        CsvLayout toLayout(boolean moving) {
-            if (separator != null && separator.length() != 1) {
-                throw new IllegalArgumentException("csv.separator: expected one character, found '" + separator + "'");
-            }
-            return new CsvLayout(
-                    place(moving),
-                    separator == null ? ',' : separator.charAt(0),
-                    decimalComma,
-                    charset(encoding),
-                    multiline);
-        }
-
-        private CsvLayout.Place place(boolean moving) {
-            if (moving && wkt == null && lon == null && lat == null) {
-                return new CsvLayout.Nowhere();
-            }
-            if (wkt != null && lon == null && lat == null) {
-                return new CsvLayout.Wkt(wkt);
-            }
-            if (wkt != null || lon == null || lat == null) {
-                throw new IllegalArgumentException("csv: expected lon and lat, or wkt, to name the columns");
-            }
-            return new CsvLayout.LonLat(lon, lat);
-        }
-
-        private static Charset charset(@Nullable String name) {
-            if (name == null) {
-                return StandardCharsets.UTF_8;
-            }
-            try {
-                return Charset.forName(name.toUpperCase(Locale.ROOT));
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("csv.encoding: unknown encoding '" + name + "'", e);
-            }
-        }
-    }
-
-    private static String orEmpty(@Nullable String text) {
-        return text == null ? "" : text;
+    private static String textOrEmpty(StrictObject parent, String key) {
+        return parent.is(key, "") ? "" : parent.text(key).orElse("");
     }
 }

@@ -1,0 +1,20 @@
+package io.hereabouts.runtime.settings;
+
+import java.util.List;
+
+/** Thrown when a YAML or JSON document is invalid. The message lists all of its problems. */
+public final class InvalidDocumentException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final transient List<String> problems;
+
+    InvalidDocumentException(List<String> problems) {
+        super(String.join("; ", problems), null, false, false);
+        this.problems = problems;
+    }
+
+    /** The problems, such as {@code line 3: time.zone: is missing}; never empty. */
+    public List<String> problems() {
+        return problems;
+    }
+}

@@ -1,0 +1,328 @@
+package io.hereabouts.runtime.settings;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An object in a YAML or JSON document, which the caller reads key by key. A wrong value does not stop the reading: it
+ * is recorded as a problem with its line and path, and the caller gets an empty result. The user therefore sees all
+ * problems at once. A null value counts as absent. Not thread-safe.
+ */
+public final class StrictObject {
+
+    private static final int MAX_QUOTED_CHARACTERS = 60;
+
+    /** @param lines the line on which each path begins, counted from 1 */
+    private record Source(boolean isJson, Map<String, Integer> lines, Set<String> problems) {}
+
+    private final String path;
+    private final ObjectNode node;
+    private final Source file;
+    private final Set<String> requested = new HashSet<>();
+
+    private StrictObject(String path, JsonNode node, Source file) {
+        this.path = path;
+        this.node = (ObjectNode) node;
+        this.file = file;
+    }
+
+    /**
+     * Reads a YAML document. Syntax errors and type errors do not quote the document, because it may contain secrets.
+     *
+     * @param keys the main keys, for the message if the document is no mapping
+     * @param reader converts the root object; it may return null only if it has recorded a problem
+     */
+    public static <T> T readYaml(String text, String keys, Function<StrictObject, @Nullable T> reader)
+            throws InvalidDocumentException {
+        return read(text, /* isJson= */ false, keys, reader);
+    }
+
+    /** Reads a JSON document like {@link #readYaml}. Its problems quote wrong values, so it must contain no secrets. */
+    public static <T> T readJson(String text, String keys, Function<StrictObject, @Nullable T> reader)
+            throws InvalidDocumentException {
+        return read(text, /* isJson= */ true, keys, reader);
+    }
+
+    private static <T> T read(String text, boolean isJson, String keys, Function<StrictObject, @Nullable T> reader)
+            throws InvalidDocumentException {
+        ObjectMapper mapper = (isJson ? new JsonMapper() : new YAMLMapper())
+                .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                .configure(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, isJson);
+        Source file = new Source(isJson, new HashMap<>(), new LinkedHashSet<>());
+        JsonNode root;
+        try (JsonParser tokens = mapper.createParser(text)) {
+            root = mapper.readTree(text);
+            while (tokens.nextToken() != null) {
+                int line = tokens.currentTokenLocation().getLineNr();
+                file.lines.putIfAbsent(pathOf(tokens.getParsingContext()), line);
+            }
+        } catch (JsonProcessingException e) {
+            // The indented lines of the parser's message quote the document, which may contain secrets.
+            String reason = e.getOriginalMessage()
+                    .lines()
+                    .filter(line -> !line.isEmpty() && !line.startsWith(" "))
+                    .collect(Collectors.joining(": "));
+            String where =
+                    e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ";
+            throw new InvalidDocumentException(List.of(where + (isJson ? "malformed JSON: " : "") + reason));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (!root.isObject()) {
+            throw new InvalidDocumentException(List.of("expected " + anObject(file) + " with " + keys));
+        }
+        T result = reader.apply(new StrictObject("", root, file));
+        if (!file.problems.isEmpty()) {
+            throw new InvalidDocumentException(List.copyOf(file.problems));
+        }
+        return Objects.requireNonNull(result);
+    }
+
+    private static String anObject(Source file) {
+        return file.isJson ? "an object" : "a mapping";
+    }
+
+    private static String pathOf(JsonStreamContext context) {
+        if (context.inRoot()) {
+            return "";
+        }
+        String parent = pathOf(context.getParent());
+        if (!context.hasPathSegment()) {
+            return parent;
+        }
+        return context.inArray()
+                ? parent + "[" + context.getCurrentIndex() + "]"
+                : join(parent, context.getCurrentName());
+    }
+
+    /** The path of this object, such as {@code publish[0].location}; empty for the root. */
+    public String path() {
+        return path;
+    }
+
+    /** Records a problem with the value of a key or, if the key is empty, with this object. */
+    public void problem(String key, String what) {
+        int line = file.lines().getOrDefault(at(key), file.lines().getOrDefault(path, 1));
+        file.problems().add("line " + line + ": " + at(key) + ": " + what);
+    }
+
+    private void wrongValue(String key, String expected, JsonNode found) {
+        String text = found.toString();
+        String brief = text.length() <= MAX_QUOTED_CHARACTERS ? text : text.substring(0, MAX_QUOTED_CHARACTERS) + "...";
+        problem(key, "expected " + expected + (file.isJson ? ", found " + brief : ""));
+    }
+
+    /** Records a problem for each of the keys that is absent, and returns this object. */
+    public StrictObject require(String... keys) {
+        Stream.of(keys).filter(key -> !has(key)).forEach(key -> problem(key, "is missing"));
+        return this;
+    }
+
+    /** Adds the members of a valid JSON object for the keys that this object lacks. */
+    public void addDefaults(String json) {
+        try {
+            new JsonMapper().readTree(json).forEachEntry(node::putIfAbsent);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    /** Returns the value of a key if it is one of the given words, and the default word otherwise. */
+    public String oneOf(String key, String defaultWord, String... otherWords) {
+        Set<String> allowed = new TreeSet<>(List.of(otherWords));
+        allowed.add(defaultWord);
+        JsonNode found = get(key);
+        if (found != null && !allowed.contains(found.asText())) {
+            wrongValue(key, "one of " + String.join(" ", allowed), found);
+            return defaultWord;
+        }
+        return found == null ? defaultWord : found.asText();
+    }
+
+    /** Parses the text of a key. An {@link IllegalArgumentException} from the parser becomes a problem. */
+    public <T> Optional<T> parsed(String key, Function<String, T> parser) {
+        return text(key).flatMap(text -> attempt(key, () -> parser.apply(text)));
+    }
+
+    /** Parses each of the {@link #texts} of a key, like {@link #parsed}. */
+    public <T> List<T> allParsed(String key, Function<String, T> parser) {
+        return texts(key).stream()
+                .flatMap(text -> attempt(key, () -> parser.apply(text)).stream())
+                .toList();
+    }
+
+    /** Computes a value. An {@link IllegalArgumentException} becomes a problem with the key. */
+    public <T> Optional<T> attempt(String key, Supplier<T> value) {
+        try {
+            return Optional.of(value.get());
+        } catch (IllegalArgumentException e) {
+            problem(key, String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the text of a key or, if its value is an object, that object as JSON. */
+    public Optional<String> textOrJson(String key) {
+        JsonNode found = get(key);
+        return found != null && found.isObject() ? Optional.of(found.toString()) : text(key);
+    }
+
+    private String at(String key) {
+        return join(path, key);
+    }
+
+    private static String join(String path, String key) {
+        return path.isEmpty() ? key : key.isEmpty() ? path : path + "." + key;
+    }
+
+    private @Nullable JsonNode get(String key) {
+        requested.add(key);
+        JsonNode found = node.get(key);
+        return found == null || found.isNull() ? null : found;
+    }
+
+    public boolean has(String key) {
+        return get(key) != null;
+    }
+
+    /** Whether the value of the key is this word. Any other value is no problem. */
+    public boolean is(String key, String word) {
+        JsonNode found = get(key);
+        return found != null && found.isTextual() && found.textValue().equals(word);
+    }
+
+    /** Returns the text of a key, which must not be empty. YAML needs no quotes, so any scalar is a text there. */
+    public Optional<String> text(String key) {
+        JsonNode found = get(key);
+        if (found == null) {
+            return Optional.empty();
+        }
+        if (file.isJson
+                ? !found.isTextual() || found.asText().isEmpty()
+                : found.asText().isBlank()) {
+            wrongValue(key, "text", found);
+            return Optional.empty();
+        }
+        return Optional.of(found.asText());
+    }
+
+    /** Returns the Boolean value of a key; false if the key is absent. */
+    public boolean flag(String key) {
+        JsonNode found = get(key);
+        if (found != null && !found.isBoolean()) {
+            wrongValue(key, "true or false", found);
+        }
+        return found != null && found.booleanValue();
+    }
+
+    /** Returns the text of a required key; an empty string if there is a problem with it. */
+    public String needed(String key) {
+        return require(key).text(key).orElse("");
+    }
+
+    /** Returns the texts of a list, which must not be empty. A single text counts as a list of one. */
+    public List<String> texts(String key) {
+        JsonNode found = get(key);
+        List<String> texts = new ArrayList<>();
+        if (found == null) {
+            return texts;
+        }
+        if (found.isTextual()) {
+            return List.of(found.textValue());
+        }
+        if (!found.isArray() || found.isEmpty()) {
+            wrongValue(key, "a list of texts", found);
+            return texts;
+        }
+        for (int i = 0; i < found.size(); i++) {
+            if (found.get(i).isTextual() && !found.get(i).textValue().isEmpty()) {
+                texts.add(found.get(i).textValue());
+            } else {
+                wrongValue(key + "[" + i + "]", "text", found.get(i));
+            }
+        }
+        return texts;
+    }
+
+    public Set<String> words(String key) {
+        return new LinkedHashSet<>(texts(key));
+    }
+
+    /** Returns the object that is the value of a key. */
+    public Optional<StrictObject> object(String key) {
+        return Optional.ofNullable(get(key)).flatMap(found -> child(key, found));
+    }
+
+    private Optional<StrictObject> child(String key, JsonNode value) {
+        if (!value.isObject()) {
+            wrongValue(key, anObject(file), value);
+            return Optional.empty();
+        }
+        return Optional.of(new StrictObject(at(key), value, file));
+    }
+
+    /** Returns the members of the object under a key, by name. Each member must be an object too. */
+    public Map<String, StrictObject> objectsByName(String key) {
+        Map<String, StrictObject> all = new LinkedHashMap<>();
+        object(key)
+                .ifPresent(outer -> outer.node.forEachEntry(
+                        (name, value) -> outer.child(name, value).ifPresent(inner -> all.put(name, inner))));
+        return all;
+    }
+
+    /** Returns the objects in the list under a key. */
+    public List<StrictObject> list(String key) {
+        JsonNode found = get(key);
+        List<StrictObject> all = new ArrayList<>();
+        if (found == null) {
+            return all;
+        }
+        if (!found.isArray()) {
+            wrongValue(key, "a list", found);
+            return all;
+        }
+        for (int i = 0; i < found.size(); i++) {
+            child(key + "[" + i + "]", found.get(i)).ifPresent(all::add);
+        }
+        return all;
+    }
+
+    /** Returns this object as JSON. */
+    public String json() {
+        return String.valueOf(node);
+    }
+
+    /** Records a problem for each key that the caller has not asked for. Call it after reading this object. */
+    public void refuseUnknownKeys() {
+        node.fieldNames().forEachRemaining(name -> {
+            if (!requested.contains(name)) {
+                problem(name, "unknown key, expected " + String.join(", ", new TreeSet<>(requested)));
+            }
+        });
+    }
+}
