@@ -1,6 +1,6 @@
 # Rules for common devices; see docs/guides/devices.md. The first rule that matches counts.
 publish:
-  # Tasmota: readings, will and results. Commands on cmnd/# stay plain MQTT.
+  # Tasmota: readings, will and results. Commands on cmnd/# get no entity.
   - {topic: 'tele/{device}/#', entity: 'sensor/{device}'}
   - {topic: 'stat/{device}/#', entity: 'sensor/{device}'}
 

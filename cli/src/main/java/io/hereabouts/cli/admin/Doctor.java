@@ -35,8 +35,6 @@ import org.locationtech.jts.geom.Coordinate;
  */
 final class Doctor {
 
-    private static final Duration ATTEMPT = Duration.ofSeconds(1);
-    private static final Duration ROUTER_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration ROUND_TRIP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Wiring wiring;
@@ -190,22 +188,19 @@ final class Doctor {
         }
     }
 
-    /** A plain subscription is granted after 2 s even if it is not active, so the first attempts may fail. */
+    /** A plain subscription needs the router of every partition, so the edge refuses it while one is missing. */
     private String router() throws Exception {
         String topic = DoctorClient.topic();
         String about = entity.map(found -> found.id().value()).orElse("doctor/" + UUID.randomUUID());
         try (DoctorClient client = DoctorClient.connect(mqtt)) {
             client.subscribe(topic);
-            long begin = System.nanoTime();
-            while (System.nanoTime() - begin < ROUTER_TIMEOUT.toNanos()) {
-                if (client.roundTrip(topic, about, ATTEMPT)) {
-                    return "delivers to a plain subscriber";
-                }
+            if (client.roundTrip(topic, about, ROUND_TRIP_TIMEOUT)) {
+                return "delivers to a plain subscriber";
             }
         } catch (ExecutionException | FailedException e) {
-            throw new FailedException(advised(e, "look at the log of the edge"));
+            throw new FailedException(advised(e, "look at the logs of 'hereabouts router' and of the edge"));
         }
-        throw new FailedException("a publication with an entity did not come back within " + ROUTER_TIMEOUT.toSeconds()
+        throw new FailedException("a publication did not come back within " + ROUND_TRIP_TIMEOUT.toSeconds()
                 + " s; look at the log of 'hereabouts router'");
     }
 

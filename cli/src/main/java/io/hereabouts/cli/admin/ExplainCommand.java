@@ -44,16 +44,13 @@ import picocli.CommandLine.Option;
         })
 public final class ExplainCommand implements Callable<Integer> {
 
-    private static final String NOT_ROUTED =
-            "expected --entity, --location or --geofence: other messages do not pass a router";
-
     @Mixin
     private EdgeOptions options;
 
     @Option(names = "--client", paramLabel = "ID", required = true, description = "client id of the subscriber")
     private String client = "";
 
-    @Option(names = "--entity", paramLabel = "ID", description = "entity of the publication")
+    @Option(names = "--entity", paramLabel = "ID", description = "entity of the publication; default: none")
     private @Nullable String entity;
 
     @Option(names = "--location", paramLabel = "POINT", description = "location of the publication")
@@ -90,15 +87,6 @@ public final class ExplainCommand implements Callable<Integer> {
         EntityId about = given != null
                 ? given
                 : rule.map(RuleReport::entity).map(EntityId::of).orElse(null);
-        if (about == null
-                && location == null
-                && geofence == null
-                && rule.map(RuleReport::location).isEmpty()) {
-            throw new InputException(NOT_ROUTED + "; "
-                    + (edge.report().isEmpty()
-                            ? edge.text()
-                            : "devices.file gives this one neither entity nor location, see 'hereabouts devices try'"));
-        }
         List<Path> paths;
         try {
             Explanation.Stack stack = new Explanation.Stack(
@@ -128,9 +116,6 @@ public final class ExplainCommand implements Callable<Integer> {
             probe.put(
                     "geofence",
                     GeofenceCodec.write(InputException.checked("--geofence: ", () -> GeofenceCodec.readSent(fence))));
-        }
-        if (entity == null && at == null && fence == null && topic == null) {
-            throw new InputException(NOT_ROUTED);
         }
         Optional.ofNullable(entity).ifPresent(value -> probe.put("entity", value));
         Optional.ofNullable(topic).ifPresent(value -> probe.put("topic", value));
@@ -195,7 +180,7 @@ public final class ExplainCommand implements Callable<Integer> {
                     "the world has no entity " + about + ", so it is in no neighborhood; see 'hereabouts world list'");
         }
         if (explained.subscriptions().isEmpty()) {
-            lines.add("client " + client + " has no subscription that publications with an entity may reach:"
+            lines.add("client " + client + " has no subscription that a publication can reach:"
                     + " it is not connected, its session has ended, or its SUBSCRIBE was refused");
         }
         for (Path path : explained.subscriptions()) {

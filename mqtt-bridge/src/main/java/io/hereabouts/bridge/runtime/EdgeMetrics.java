@@ -72,10 +72,10 @@ public final class EdgeMetrics {
         }
         refusals(
                 "connect",
-                "will_second_entity will_bad_entity will_unknown_entity will_too_large will_retained_full"
-                        + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
+                "will_second_entity will_bad_entity will_unknown_entity will_retained_full"
+                        + " will_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
                         + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug"
-                        + " location location_pinned will_location will_geofence will_event_time field_edge"
+                        + " location authentication_method will_location will_geofence will_event_time field_edge"
                         + " will_topic_name many_connections");
         refusals(
                 "connection",
@@ -83,13 +83,13 @@ public final class EdgeMetrics {
                         + " invalid_session");
         refusals(
                 "publish",
-                "second_entity bad_entity not_authorized too_large unknown_entity retained_full kafka_down"
+                "second_entity bad_entity not_authorized unknown_entity retained_full kafka_down"
                         + " dollar_topic bug location geofence event_time too_costly not_active journal_full malformed"
                         + " topic_name");
         refusals(
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"
-                        + " descriptor hidden_topic malformed_topic_filter not_authorized long_topic_filter"
+                        + " descriptor reserved_topic malformed_topic_filter not_authorized bug"
                         + " deep_topic_filter many_status_filters not_active resolver misspelled_property"
                         + " repeated_property geofence content_filter shared_around too_costly"
                         + " detect named_subscription suspended");
@@ -100,8 +100,7 @@ public final class EdgeMetrics {
         register("devices.missing", "value", "entity location time accuracy");
 
         register("rerouted", "to", "member edge");
-        register("statuses", "outcome", "sent not_sent");
-        register("reconciled", "kind", "unserved stale_session withdrawn");
+        register("reconciled", "kind", "withdrawn");
         register("session.events", "event", "resumed adopted released expired revoked");
         register("retained.delivered", "qos", "0 1 2");
         register("wills", "outcome", "published dropped disconnected returned refused revoked");
