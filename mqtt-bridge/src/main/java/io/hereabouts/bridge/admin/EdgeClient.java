@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends requests to the HTTP endpoint of one edge. Immutable.
  *
- * @param id null for whichever edge is at the address
- * @param address {@code host:port}; empty if it has published none
- * @param isSilent whether its heartbeats have stopped. It is not asked then: its address may be somebody else's by now
+ * @param id the expected edge id; null to accept whichever edge is at the address
+ * @param address {@code host:port}; empty if the edge has not published an address
+ * @param isSilent whether the edge's heartbeats have stopped. A silent edge gets no request, because its address may
+ *     belong to another process by now.
  */
 public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) {
 
@@ -36,7 +37,7 @@ public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) 
             .connectTimeout(Duration.ofSeconds(2))
             .build();
 
-    /** An edge may be of the next release. */
+    /** Ignores unknown fields, because the edge may run a newer release. */
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -68,7 +69,7 @@ public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) 
         }
     }
 
-    /** @throws IllegalArgumentException if that is no {@code host:port} */
+    /** @throws IllegalArgumentException if the address does not have the form {@code host:port} */
     public static EdgeClient at(String address) {
         if (!address.matches("([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+]):\\d{1,5}")) {
             throw new IllegalArgumentException("is '" + address + "', expected HOST:PORT");
@@ -79,7 +80,7 @@ public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) 
     /**
      * Reads a document that needs no credentials, within 6 s.
      *
-     * @throws HttpStatusException if it cannot be had
+     * @throws HttpStatusException if the edge does not answer, or answers with an error
      */
     public <T> T get(String path, TypeReference<T> type) {
         return send("GET", path, Map.of(), null).join().as(type);
@@ -89,7 +90,7 @@ public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) 
         return id == null ? address : id.value();
     }
 
-    /** Never fails. */
+    /** Sends a request. The future never fails: a network error becomes an answer with status 502. */
     CompletableFuture<Answer> send(
             String method, String path, Map<String, String> parameters, @Nullable String authorization) {
         if (isSilent || address.isEmpty()) {
@@ -113,7 +114,7 @@ public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) 
                 })
                 .thenApply(response ->
                         new Answer(this, response.statusCode(), response.body().strip()))
-                // the request's own timeout ends with the headers
+                // The timeout of the request covers only the headers of the response, not its body.
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .exceptionally(e -> new Answer(
                         this,

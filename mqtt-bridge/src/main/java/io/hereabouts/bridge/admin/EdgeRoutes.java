@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an edge serves to operators (docs/reference/http-api.md). All of it needs {@link Permission#ADMINISTER}, except
- * that users may look up their own clients. Thread-safe.
+ * The HTTP routes by which operators administer an edge (docs/reference/http-api.md). Every route needs {@link
+ * Permission#ADMINISTER}, except that users may look up their own clients. Thread-safe.
  */
 public final class EdgeRoutes {
 
@@ -57,7 +57,7 @@ public final class EdgeRoutes {
     private final ClientReports clients;
     private final Optional<FieldEdges> fieldEdges;
 
-    /** Leaves some of the endpoint's threads to the health checks. */
+    /** Limits concurrent requests, so that some threads of the endpoint stay free for health checks. */
     private final Shares answering = new Shares("requests", 24, Duration.ZERO);
 
     public EdgeRoutes(
@@ -88,7 +88,8 @@ public final class EdgeRoutes {
 
     private Route route(Handler handler) {
         return request -> {
-            // the lease of a stopped edge, or of one on another host's loopback, may have this address
+            // The request may be meant for another edge whose lease has the same address: a stopped edge, or an edge on
+            // the loopback interface of another host.
             if (!request.parameters().getOrDefault("edge", id.value()).equals(id.value())) {
                 throw new HttpStatusException(421, "edge " + id + " answers at its address; see http.host");
             }
@@ -156,7 +157,7 @@ public final class EdgeRoutes {
         return clients.diagnose(session.orElseThrow(() -> unknown(client)), publication, Disclosure.to(caller));
     }
 
-    /** Does not reveal whether somebody else's client exists. */
+    /** Refuses an unknown client and another user's client alike, so that the caller cannot tell which ids exist. */
     private static void requireOwnOrAdminister(Caller caller, Optional<SessionDirectory.Entry> session) {
         Optional<String> owner = session.map(found -> found.remote().user()).filter(user -> !user.isEmpty());
         if (owner.isEmpty() || !owner.equals(caller.user())) {

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Administers edges as one, by asking all of them at once with the caller's credentials. The methods block for some
- * seconds at most, and throw {@link HttpStatusException} if an edge refuses the request. Immutable.
+ * Administers several edges together, by sending each request to all of them with the caller's credentials. The methods
+ * block for some seconds at most, and throw {@link HttpStatusException} if an edge refuses the request. Immutable.
  */
 public final class Edges {
 
@@ -39,16 +39,16 @@ public final class Edges {
     private final List<EdgeClient> edges;
     private final @Nullable String authorization;
 
-    /** @param authorization the HTTP header */
+    /** @param authorization the value of the caller's {@code Authorization} header; null for an anonymous caller */
     public Edges(List<EdgeClient> edges, @Nullable String authorization) {
         this.edges = List.copyOf(edges);
         this.authorization = authorization;
     }
 
     /**
-     * The edges that have a lease, by id.
+     * Returns the edges that have a lease, ordered by id.
      *
-     * @param edgeTimeout after how long without a heartbeat one is silent
+     * @param edgeTimeout the time without a heartbeat after which an edge counts as silent
      */
     public static List<EdgeClient> leased(EdgeRegistry registry, Duration edgeTimeout) {
         List<EdgeId> silent = registry.expired(edgeTimeout);
@@ -59,7 +59,7 @@ public final class Edges {
                         .toList();
     }
 
-    /** One for each edge, reachable or not. */
+    /** Returns a summary of each edge, including the edges that are unreachable. */
     public List<EdgeSummary> summaries() {
         return askAll("/edge", Map.of()).stream()
                 .map(answer -> answer.isOk() || answer.isRefusal()
@@ -69,12 +69,12 @@ public final class Edges {
                 .toList();
     }
 
-    /** The clients whose id, user or address contains the text, in any case. */
+    /** Lists the clients whose id, user or address contains the text, ignoring case. */
     public Listing<ClientInfo> clients(String search, Paging paging) {
         return list("/clients", Map.of("q", search), paging, new TypeReference<>() {});
     }
 
-    /** The subscriptions of one client, or of all for null. */
+    /** Lists the subscriptions of a client or, if the client is null, those of all clients. */
     public Listing<SubscriptionInfo> subscriptions(@Nullable String client, Paging paging) {
         return list(
                 "/subscriptions",
@@ -83,22 +83,26 @@ public final class Edges {
                 new TypeReference<>() {});
     }
 
-    /** The edge that has the client's session; 404 if none has it, 502 if one that does not answer may. */
+    /**
+     * Selects the edge that has the client's session.
+     *
+     * @throws HttpStatusException 404 if no edge has the session, or 502 if an unreachable edge might have it
+     */
     public Edges of(String client) {
         return new Edges(List.of(find(client, Map.of()).edge()), authorization);
     }
 
-    /** See {@link io.hereabouts.bridge.diagnostics.ClientReports#diagnose}; 404 as {@link #of}. */
+    /** Asks the client's edge for a {@link Diagnosis}. Fails like {@link #of} if the session is not found. */
     public Diagnosis diagnose(String client, Map<String, String> publication) {
         return find(client, publication).as(new TypeReference<>() {});
     }
 
-    /** Disconnects a client with 0x98, if it is connected; 404 as {@link #of}. */
+    /** Disconnects a client with 0x98 if it is connected. Fails like {@link #of} if the session is not found. */
     public void disconnect(String client) {
         change("POST", "/clients/disconnect", client);
     }
 
-    /** As {@link #disconnect}, and discards its subscriptions and queued messages. */
+    /** Disconnects a client like {@link #disconnect}, and discards its subscriptions and queued messages. */
     public void endSession(String client) {
         change("DELETE", "/clients", client);
     }
@@ -115,7 +119,8 @@ public final class Edges {
         Map<String, String> query = new HashMap<>(more);
         query.put("id", client);
         List<Answer> answers = askAll("/clients", query);
-        // a user's own client is refused with 403 by all edges but its own, which answers 200 or 400
+        // The lowest status wins. If users ask about their own client, that client's edge answers 200 or 400, and all
+        // other edges answer 403.
         Answer best = answers.stream()
                 .filter(answer -> answer.isOk() || answer.isRefusal())
                 .min(Comparator.comparingInt(Answer::status))

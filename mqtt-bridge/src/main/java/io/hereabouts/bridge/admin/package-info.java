@@ -1,4 +1,4 @@
-/** Administration over HTTP: what an edge serves, and the client that the console and the commands share. */
+/** Administration over HTTP: the routes of an edge, and the client that the console and the commands share. */
 @NullMarked
 package io.hereabouts.bridge.admin;
 

@@ -16,7 +16,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An edge's membership of the cluster: takes the lease of its id, renews it, and fences the edge when it is lost. */
+/**
+ * Makes an edge a member of the cluster. It acquires and renews the lease of the edge id, and fences the edge when the
+ * lease is lost.
+ */
 public final class ClusterMember {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMember.class);
@@ -42,7 +45,7 @@ public final class ClusterMember {
     /**
      * Reads the generations, and checks that the Kafka topics of the current one exist with their partitions.
      *
-     * @throws IllegalStateException naming each topic that is not as it should be
+     * @throws IllegalStateException naming each topic that is missing or has the wrong number of partitions
      */
     public static Generations checkTopics(EdgeConfig config) throws InterruptedException {
         return KafkaTopics.check(config);
@@ -74,7 +77,7 @@ public final class ClusterMember {
                 () -> runtime.loop().execute(lease::renew),
                 (loss, reason) -> {
                     if (loss == LeaseWatch.Loss.SUPERSEDED) {
-                        // what Kafka has under this id belongs to another process now
+                        // The records under this edge id now belong to another process, so pending writes must stop.
                         producers.control().abandon();
                     }
                     runtime.metrics().leaseLost(loss.name().toLowerCase(Locale.ROOT));
@@ -94,11 +97,11 @@ public final class ClusterMember {
     }
 
     /**
-     * While sessions depend on the edge the lease stays, so that what comes for them is kept for {@code edge.expiry}. A
-     * new edge that never listened has no sessions, and leaves neither lease nor Kafka topic.
+     * Leaves the cluster. The lease stays while the edge has sessions, so that their deliveries are kept for {@code
+     * edge.expiry}. A new edge that never accepted clients removes both its lease and its Kafka topic.
      */
     private void leave() throws InterruptedException {
-        // first: it would take the end of the lease for a loss
+        // The watch is closed first, because it would mistake the deletion of the lease for a loss.
         watch.close();
         boolean neverServed = isNew && !hasListened;
         if (neverServed && !runtime.isFenced()) {
@@ -112,27 +115,27 @@ public final class ClusterMember {
     }
 
     /**
-     * Takes the edge through each partition expansion from now on.
+     * Starts following partition expansions.
      *
      * @param known the generations with which the writer and the subscriptions began
-     * @return the latest generations, for any thread
+     * @return a thread-safe supplier of the latest generations
      */
     public Supplier<Generations> followGenerations(
             Generations known, PublicationWriter writer, Subscriptions subscriptions) throws InterruptedException {
         return GenerationChange.follow(runtime, lease, known, writer, subscriptions);
     }
 
-    /** Publishes the {@code host:port} of the edge's HTTP endpoint in its lease. For any thread. */
+    /** Publishes the {@code host:port} of the edge's HTTP endpoint in its lease. Thread-safe. */
     public void advertise(String http) {
         runtime.loop().execute(() -> lease.advertise(http));
     }
 
-    /** Asks on the edge's thread, which also shows that the thread makes progress. */
+    /** Checks the age of the lease. The check runs on the edge loop, so it also fails if that loop is stuck. */
     private Optional<String> checkLease() {
         return runtime.loop()
                 .submit(this::staleLease)
                 .completeOnTimeout(
-                        Optional.of("the edge's thread has not responded within " + HEALTH_TIMEOUT_MILLIS + " ms"),
+                        Optional.of("the edge loop has not responded within " + HEALTH_TIMEOUT_MILLIS + " ms"),
                         HEALTH_TIMEOUT_MILLIS,
                         TimeUnit.MILLISECONDS)
                 .join();

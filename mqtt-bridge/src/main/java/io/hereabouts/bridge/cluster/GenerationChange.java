@@ -16,9 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Switches the edge from one generation of Kafka topics to the next, transparently to clients. While there are two,
- * interests have to be active in both, and the lease reports when all of them are. When the generations say so,
- * publications go to the new one, and the lease reports when Kafka has acknowledged all that were sent to the old one.
+ * Switches an edge to the next generation of Kafka topics during a partition expansion, unnoticed by its clients.
+ *
+ * <p>While two generations exist, every interest must be active in both. The edge reports in its lease when that is so.
+ * The Kafka topic {@code generations} then tells the edge to publish to the new generation. Finally, the edge reports
+ * in its lease when its writes to the old generation have ended.
  */
 final class GenerationChange implements AutoCloseable {
 
@@ -72,11 +74,12 @@ final class GenerationChange implements AutoCloseable {
         }
     }
 
-    /** Adopts these generations from now on. To be called by one thread, which may have to wait for Kafka. */
+    /** Applies a change of the generations. Only one thread may call this method, which can block on Kafka. */
     private void changed(Generations now) {
         Generation published = now.published();
         boolean switches = !published.equals(writer.generation());
-        // not earlier: a generation that is only being prepared may have been taken back by now
+        // The edge waits for the topic only at the switch. Until then, the expansion can be aborted and the topic
+        // deleted.
         if (switches) {
             awaitTopic(topics.at(published).publications());
         }
@@ -95,12 +98,12 @@ final class GenerationChange implements AutoCloseable {
     }
 
     /**
-     * Reports in the lease that the next generation is ready for this edge, once all interests are active in it. To be
-     * called on the edge's thread.
+     * Reports in the lease that the next generation is ready for this edge, once all interests are active in it. Must
+     * be called on the edge loop.
      */
     private void tick() {
         int next = known.next().orElse(known.current()).number();
-        // nearly always it has said so, and need not go through all interests
+        // The lease is tested first, because it is nearly always ready, and the second test scans all interests.
         if (!lease.isReadyFor(next) && subscriptions.areActiveIn(next)) {
             lease.readyFor(next);
         }

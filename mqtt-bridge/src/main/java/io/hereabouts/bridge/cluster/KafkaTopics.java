@@ -60,8 +60,8 @@ final class KafkaTopics {
     }
 
     /**
-     * Creates and probes the edge's own Kafka topic. To be called by the process that has the edge's lease, before its
-     * first interest.
+     * Creates and probes the edge's own Kafka topic. The caller must hold the edge's lease, and must not have requested
+     * an interest yet.
      */
     static void create(KafkaConnection kafka, TopicCatalogue topics, EdgeId edge) throws InterruptedException {
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
@@ -72,7 +72,7 @@ final class KafkaTopics {
         }
     }
 
-    /** Deletes the edge's own Kafka topic; a failure is logged. To be called by the process that has its lease. */
+    /** Deletes the edge's own Kafka topic, and only logs a failure. The caller must hold the edge's lease. */
     static void delete(EdgeConfig config, Duration timeout) throws InterruptedException {
         String topic = config.topics().deliveries(config.edge());
         try (Admin admin = Admin.create(config.kafka().base("hereabouts-edge-" + config.edge() + "-leave"))) {

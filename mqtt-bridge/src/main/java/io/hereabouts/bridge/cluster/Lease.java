@@ -13,9 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The lease of an edge: records in Kafka that the edge is alive, and on which host. Owned by the edge's thread.
- */
+/** Writes the lease of an edge, which tells others that the edge is alive, and where. Confined to the edge loop. */
 final class Lease {
 
     private final byte[] key;
@@ -31,10 +29,10 @@ final class Lease {
     private boolean ended;
 
     /**
-     * A lease that is not in Kafka yet.
+     * Creates a lease without writing it to Kafka.
      *
-     * @param generation that the edge writes publications to, and in which its interests are active
-     * @param run identifies this process among all that have or had the edge's id
+     * @param generation the generation to which the edge publishes, and in which its interests are active
+     * @param run identifies this process among all processes that have ever had the edge id
      */
     Lease(EdgeId edge, int generation, CompactedTopicWriter edges, Clock clock, String run) {
         this.key = Keys.lease(edge);
@@ -45,7 +43,7 @@ final class Lease {
         this.run = run;
     }
 
-    /** What is written into {@code edges} now. */
+    /** Encodes the current state of the lease as a value for the Kafka topic {@code edges}. */
     public byte[] record() {
         return Framing.encode(new EdgeLease(host, generation, ready, run, http));
     }
@@ -59,12 +57,12 @@ final class Lease {
         edges.put(Partitions.partitionOf(key, 1), key, record(), /* user= */ null, () -> renewedAt = now);
     }
 
-    /** The lease is lost: nothing more is written under its key. */
+    /** Marks the lease as lost, after which nothing more is written under its key. */
     public void lose() {
         lost = true;
     }
 
-    /** The edge writes publications to this generation, and Kafka has acknowledged all that it wrote to others. */
+    /** Reports that the edge publishes to this generation, and that its writes to earlier generations have ended. */
     public void writesTo(int newGeneration) {
         if (generation != newGeneration) {
             generation = newGeneration;
@@ -72,13 +70,13 @@ final class Lease {
         }
     }
 
-    /** The edge answers HTTP requests at this {@code host:port}. */
+    /** Publishes the {@code host:port} at which the edge answers HTTP requests. */
     public void advertise(String address) {
         http = address;
         renew();
     }
 
-    /** All interests of the edge are active in this generation. */
+    /** Reports that all interests of the edge are active in this generation. */
     public void readyFor(int newGeneration) {
         if (ready != newGeneration) {
             ready = newGeneration;
@@ -86,7 +84,7 @@ final class Lease {
         }
     }
 
-    /** Whether this is the generation that it last reported as {@linkplain #readyFor ready}. */
+    /** Whether the last call of {@link #readyFor} reported this generation. */
     public boolean isReadyFor(int someGeneration) {
         return ready == someGeneration;
     }
@@ -97,7 +95,7 @@ final class Lease {
         return at == null ? Optional.empty() : Optional.of(Duration.ofMillis(Math.max(0, now - at)));
     }
 
-    /** Gives the lease up. */
+    /** Deletes the lease from Kafka, unless it was lost. */
     public void end() {
         if (lost) {
             return;

@@ -12,16 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Acquires the lease of an edge id for a process that starts. First it pings the holder: a live process renews the
- * lease at once; one that does not answer within {@link #PING_TIMEOUT} is presumed dead, and this one takes over. Of
- * two that start at the same time, the first in the order of the Kafka topic {@code edges} gets the lease. While a
- * resolver removes the edge because its lease has expired, this waits. No clocks are compared.
+ * Acquires the lease of an edge id for a starting process. The process first pings the current holder, which renews the
+ * lease at once if it is alive. Without an answer within {@link #PING_TIMEOUT}, the new process takes over.
+ *
+ * <p>If two processes start at the same time, the first record in the Kafka topic {@code edges} wins. While a resolver
+ * is removing the edge because its lease has expired, the claim waits. No clocks are compared.
  */
 final class LeaseClaim {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseClaim.class);
 
-    /** Within this time an edge that lives renews its lease when it is asked. */
+    /** The time within which a live edge must answer a ping by renewing its lease. */
     static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(60);
@@ -29,7 +30,7 @@ final class LeaseClaim {
     private final EdgesLog log;
     private final EdgeId edge;
     private final Duration removalTimeout;
-    private long own;
+    private long claimOffset;
     private EdgeRegistry.@Nullable Lease rival;
     private EdgeRegistry.@Nullable Removal removal;
 
@@ -40,17 +41,17 @@ final class LeaseClaim {
     }
 
     /**
-     * Takes the lease.
+     * Acquires the lease, which blocks.
      *
-     * @param lease of the claiming process
-     * @return the run of the process that had it and did not answer; empty if nobody had it
-     * @throws IllegalStateException if another process has it, naming its host, or no resolver finishes a removal
+     * @param lease the encoded lease of the claiming process
+     * @return the run id of the previous holder, which did not answer; empty if there was no holder
+     * @throws IllegalStateException if a live process holds the lease, or no resolver finishes a removal in time
      */
     static String take(EdgesLog log, EdgeId edge, byte[] lease) throws InterruptedException {
         return take(log, edge, lease, REMOVAL_TIMEOUT);
     }
 
-    /** As above, with the time that a removal may take. */
+    /** Acquires the lease, and waits at most {@code removalTimeout} for a removal of the edge to finish. */
     static String take(EdgesLog log, EdgeId edge, byte[] lease, Duration removalTimeout) throws InterruptedException {
         return new LeaseClaim(log, edge, removalTimeout).take(lease);
     }
@@ -63,8 +64,8 @@ final class LeaseClaim {
             EdgeRegistry.Lease before = log.registry().lease(edge);
             long seen = log.registry().end();
             rival = null;
-            own = log.write(Keys.lease(edge), lease);
-            log.readTo(own, event -> recordPreceding(event, seen));
+            claimOffset = log.write(Keys.lease(edge), lease);
+            log.readTo(claimOffset, event -> recordPreceding(event, seen));
             if (rival != null) {
                 throw alreadyRunning(rival);
             }
@@ -79,9 +80,9 @@ final class LeaseClaim {
         if (!event.edge().equals(edge) || event.kind() != EdgeEvent.Kind.HEARTBEAT || lease == null) {
             return;
         }
-        if (lease.offset() == own) {
+        if (lease.offset() == claimOffset) {
             removal = log.registry().removal(edge);
-        } else if (lease.offset() >= seen && lease.offset() < own) {
+        } else if (lease.offset() >= seen && lease.offset() < claimOffset) {
             rival = lease;
         }
     }

@@ -13,69 +13,68 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows what is written about this edge in the Kafka topic {@code edges}, on a thread of its own. It triggers a
- * renewal on a ping, and detects when the edge has lost the lease: to another process that took over when this one did
- * not answer, or to a resolver that expired the lease.
+ * Follows this edge's records in the Kafka topic {@code edges}, on its own thread. It has the lease renewed after a
+ * ping. It also detects the loss of the lease, either to another process with the same edge id, or because a resolver
+ * has expired it.
  */
 final class LeaseWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
 
     /**
-     * Records of another process after which the lease is lost. One is not enough: a process that claims the lease too
-     * late writes one, then finds the claim before its own and gives up.
+     * The number of heartbeats from another process after which the lease counts as lost. One heartbeat is not enough,
+     * because a process that loses the race for the lease writes one before it gives up.
      */
     private static final int RIVAL_HEARTBEATS = 2;
 
     private final EdgesLog log;
     private final EdgeId edge;
     private final String run;
-    private final String before;
+    private final String previousRun;
     private final Map<String, Integer> rivals = new HashMap<>();
     private final Runnable onPing;
     private final BiConsumer<Loss, String> lost;
     private final TopicFollower follower;
 
-    /** Whether it is closed, or has reported a loss. */
+    /** Whether the watch is closed or has reported a loss. */
     private volatile boolean done;
 
     /** How a lease is lost. */
     public enum Loss {
-        /** Another process has it. */
+        /** Another process has taken over the lease. */
         SUPERSEDED,
-        /** A resolver has expired it. */
+        /** A resolver has deleted the lease after {@code edge.expiry}. */
         EXPIRED
     }
 
     private LeaseWatch(
-            EdgesLog log, EdgeId edge, String run, String before, Runnable onPing, BiConsumer<Loss, String> lost) {
+            EdgesLog log, EdgeId edge, String run, String previousRun, Runnable onPing, BiConsumer<Loss, String> lost) {
         this.log = log;
         this.edge = edge;
         this.run = run;
-        this.before = before;
+        this.previousRun = previousRun;
         this.onPing = onPing;
         this.lost = lost;
         this.follower = log.follower(() -> log.read(this::read));
     }
 
     /**
-     * Begins where the log stands.
+     * Starts watching at the current position of the log.
      *
-     * @param log closed with the watch
-     * @param run of this process
-     * @param before run of the process that had the lease before and did not answer; if it wakes up, it has to end, not
-     *     this one
-     * @param onPing called when the lease is to be renewed
-     * @param lost called once, from the thread of the watch, with the reason
+     * @param log is closed together with the watch
+     * @param run the run id of this process
+     * @param previousRun the run id of the previous holder. Its heartbeats are ignored: if that process resumes, it is
+     *     the one that has to stop.
+     * @param onPing is called when the lease must be renewed
+     * @param lost is called at most once, on the thread of the watch, with the reason
      */
     static LeaseWatch start(
-            EdgesLog log, EdgeId edge, String run, String before, Runnable onPing, BiConsumer<Loss, String> lost) {
-        LeaseWatch watch = new LeaseWatch(log, edge, run, before, onPing, lost);
+            EdgesLog log, EdgeId edge, String run, String previousRun, Runnable onPing, BiConsumer<Loss, String> lost) {
+        LeaseWatch watch = new LeaseWatch(log, edge, run, previousRun, onPing, lost);
         watch.follower.start();
         return watch;
     }
 
-    /** The health of its thread. */
     HealthCheck health() {
         return follower;
     }
@@ -90,7 +89,7 @@ final class LeaseWatch implements AutoCloseable {
             case HEARTBEAT -> {
                 if (lease != null
                         && !lease.run().equals(run)
-                        && !lease.run().equals(before)
+                        && !lease.run().equals(previousRun)
                         && rivals.merge(lease.run(), 1, Integer::sum) >= RIVAL_HEARTBEATS) {
                     lose(Loss.SUPERSEDED, "it runs on host " + lease.host() + " now");
                 }
@@ -106,7 +105,7 @@ final class LeaseWatch implements AutoCloseable {
         lost.accept(loss, "edge '" + edge + "' has lost its lease: " + why);
     }
 
-    /** Ends; what is written about the edge from now on does not count. */
+    /** Stops watching. Later records about the edge are ignored. */
     @Override
     public void close() {
         done = true;

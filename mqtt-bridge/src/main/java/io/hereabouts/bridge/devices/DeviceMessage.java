@@ -33,13 +33,13 @@ public final class DeviceMessage {
         this.user = user;
     }
 
-    /** The string or number in the payload; empty if something else or nothing is there. */
+    /** Returns the string or number at the pointer as text; an empty string if the payload has neither there. */
     String text(JsonPointer pointer) {
         JsonNode found = at(pointer);
         return found.isTextual() || found.isNumber() ? found.asText() : "";
     }
 
-    /** The number in the payload, which may be written as a string; NaN if there is none. */
+    /** Returns the number at the pointer, which may be written as a string; NaN if the payload has none there. */
     double number(JsonPointer pointer) {
         JsonNode found = at(pointer);
         if (found.isNumber()) {

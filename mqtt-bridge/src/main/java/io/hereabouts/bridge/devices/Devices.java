@@ -5,12 +5,12 @@ import io.hereabouts.bridge.config.WatchedFile;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
 import java.util.Optional;
 
-/** The devices file of an edge, as it changes. Thread-safe. */
+/** Provides the devices file of an edge, and reloads the file when it changes. Thread-safe. */
 public final class Devices {
 
     private final Optional<WatchedFile<DevicesFile>> file;
 
-    /** @throws IllegalStateException with everything that is wrong with the file */
+    /** @throws IllegalStateException if the file is invalid; the message lists all problems */
     public Devices(EdgeRuntime runtime) {
         EdgeConfig.Mqtt mqtt = runtime.config().mqtt();
         this.file = mqtt.files()
@@ -23,12 +23,12 @@ public final class Devices {
                         runtime.metrics()::devicesReload)));
     }
 
-    /** The last good file. */
+    /** The contents of the last valid version of the file. */
     public DevicesFile current() {
         return file.isPresent() ? file.get().content() : DevicesFile.NONE;
     }
 
-    /** Adds a listener, which is called after a changed file has come into force; not on the edge's thread. */
+    /** Adds a listener that is called after a changed file has come into force. It does not run on the edge loop. */
     public void onChange(Runnable listener) {
         file.ifPresent(watched -> watched.onChange(listener));
     }

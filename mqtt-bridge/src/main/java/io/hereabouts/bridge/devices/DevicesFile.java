@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a devices file says. Immutable.
+ * The contents of a devices file. Immutable.
  *
- * @param publish in the order of the file
- * @param subscriptions by name, which is one topic level; a constraint has that name as its id
+ * @param publish the publish rules, in the order of the file
+ * @param subscriptions the named subscriptions. A name is one topic level, and is also the id of its constraint.
  */
 public record DevicesFile(List<PublishRule> publish, Map<String, ConstraintParser.Valid> subscriptions) {
 
-    /** What holds without a file. */
+    /** The empty contents, for an edge without a devices file. */
     public static final DevicesFile NONE = new DevicesFile(List.of(), Map.of());
 
     /** The keys of the file never have {@code mqtt.property-prefix}. */

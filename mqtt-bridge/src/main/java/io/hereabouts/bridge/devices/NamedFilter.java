@@ -9,19 +9,20 @@ import io.hereabouts.schemas.avro.NameKind;
 import java.util.List;
 
 /**
- * What a topic filter below {@code hereabouts/in/} stands for. Immutable.
+ * A parsed topic filter of a named subscription, such as {@code hereabouts/in/depot/enter/bus/#}. Immutable.
  *
- * @param topicFilter without prefix, name and event
- * @param named the properties of the name; the id of their constraint is what precedes {@code topicFilter}
+ * @param topicFilter the part that is matched against publications, here {@code bus/#}
+ * @param named the definition from the devices file. The id of its constraint is the preceding part, here {@code
+ *     hereabouts/in/depot/enter}.
  */
 public record NamedFilter(TopicFilter topicFilter, ConstraintParser.Valid named) {
 
     /**
-     * Parses {@code hereabouts/in/<name>/<topic filter>} or, for a name with {@code detect},
-     * {@code hereabouts/in/<name>/<event or +>/<topic filter>} and {@code hereabouts/in/<name>/#}.
+     * Parses {@code hereabouts/in/<name>/<topic filter>} or, for a name with {@code detect}, {@code
+     * hereabouts/in/<name>/<event or +>/<topic filter>} and {@code hereabouts/in/<name>/#}.
      *
      * @param subscribed begins with {@link TopicName#NAMED}
-     * @throws IllegalArgumentException saying what was expected
+     * @throws IllegalArgumentException if the name or event is unknown, or no valid topic filter follows
      */
     public static NamedFilter parse(TopicFilter subscribed, DevicesFile file) {
         String[] levels = subscribed.value().substring(TopicName.NAMED.length()).split("/", 2);

@@ -25,10 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the subscriptions below {@code hereabouts/in/} as the devices file defines them. A changed one is replaced as
- * by a SUBSCRIBE. If that would be refused, it is {@linkplain Constraint#isSuspended suspended} until the file allows
- * it again: MQTT cannot notify a client that one subscription has ended, so it would never subscribe again. Owned by
- * the edge's thread, but for {@link #parse}.
+ * Keeps the subscriptions below {@code hereabouts/in/} up to date with the devices file. When a definition changes, its
+ * subscriptions are replaced as if their clients had subscribed again.
+ *
+ * <p>A subscription that would now be refused is {@linkplain Constraint#isSuspended suspended} until the file allows it
+ * again. It is not removed, because MQTT cannot tell a client that one subscription has ended, so the client would
+ * never subscribe again. Confined to the edge loop, except for {@link #parse}.
  */
 public final class NamedSubscriptions implements SessionListener, SubscriptionListener {
 
@@ -39,10 +41,10 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
     private final Security security;
     private final SubscriptionTable table;
 
-    /** Of the sessions that have had a connection to this run of the edge. A session's ACL never changes. */
+    /** The ACLs of the sessions whose clients have connected since the edge started. A session's ACL never changes. */
     private final Map<String, Acl> acls = new HashMap<>();
 
-    /** Those that may differ from the file. */
+    /** The subscriptions to compare with the devices file at the next tick. */
     private final Set<Subscription.Key> due = new HashSet<>();
 
     private final Set<Subscription.Key> underWay = new HashSet<>();
@@ -55,7 +57,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         this.table = table;
     }
 
-    /** Begins to follow the file; to be called before the runtime starts. */
+    /** Starts applying changes of the devices file. Must be called before the runtime starts. */
     public void follow(SubscriptionService service) {
         devices.onChange(() -> runtime.loop().execute(() -> table.forEach(this::check)));
         runtime.every(EdgeRuntime.TICK, () -> {
@@ -69,12 +71,12 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         });
     }
 
-    /** {@link NamedFilter#parse} with the present file. Thread-safe. */
+    /** Parses a topic filter by the current devices file; see {@link NamedFilter#parse}. Thread-safe. */
     public NamedFilter parse(TopicFilter subscribed) {
         return NamedFilter.parse(subscribed, devices.current());
     }
 
-    /** The client has connected with this ACL. */
+    /** Records the ACL of a client that has connected, so that changed definitions can be authorized for it. */
     public void admitted(String client, Acl acl) {
         if (acls.put(client, acl) == null) {
             table.ofClient(client).forEach(this::check);
@@ -91,7 +93,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         acls.remove(client);
     }
 
-    /** The file may have changed while the SUBSCRIBE was pending. */
+    /** Checks a new subscription, because the devices file may have changed while its SUBSCRIBE was pending. */
     @Override
     public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
         check(subscription);

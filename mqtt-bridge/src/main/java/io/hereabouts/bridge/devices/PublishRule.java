@@ -16,16 +16,19 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An entry of {@code publish} in the devices file: where entity and location of some messages are. Immutable. */
+/**
+ * An entry of {@code publish} in the devices file. It derives the entity and the location of a message from its topic
+ * name, its payload and its publisher. Immutable.
+ */
 public final class PublishRule {
 
     private static final String CLIENT = "clientid";
     private static final String USER = "username";
 
-    /** Numbers from here on are milliseconds since 1970: that is in 1973, and would be in 5138 as seconds. */
+    /** The smallest timestamp that is read as milliseconds. It is in the year 1973; as seconds it would be in 5138. */
     private static final double FIRST_MILLIS = 1e11;
 
-    /** Hears of each value that a rule asks for and a message does not have. */
+    /** Receives each value that a rule asks for and that a message lacks. */
     public interface Missing {
         /** @param value {@code entity}, {@code location}, {@code time} or {@code accuracy} */
         void report(String value, String reason);
@@ -40,7 +43,7 @@ public final class PublishRule {
     private final @Nullable Template entity;
     private final @Nullable Pointers location;
 
-    /** Reads a rule, which must not be used if that has added a problem to the file. */
+    /** Reads a rule. If that records a problem in the file, the rule must not be used. */
     PublishRule(StrictObject written) {
         written.needed("topic");
         Optional<TopicPattern> pattern = written.parsed("topic", TopicPattern::new);
@@ -55,7 +58,7 @@ public final class PublishRule {
     private Template template(String text) {
         Template template = Template.parse(text);
         template.variables().forEach(name -> variables.put(name, variable(name)));
-        // no value could repair what is wrong with the rest
+        // A sample value checks the literal parts. If those are invalid, no message could give a valid entity id.
         EntityId.of(template.fill(name -> "x"));
         return template;
     }
@@ -110,7 +113,7 @@ public final class PublishRule {
         return index < 0 || levels.get(index).equals(value);
     }
 
-    /** The rule with a message that it matches. Not thread-safe. */
+    /** This rule, applied to a message that it matches. Not thread-safe. */
     public final class Match {
         private final DeviceMessage message;
         private final List<String> levels;
@@ -120,7 +123,7 @@ public final class PublishRule {
             this.levels = levels;
         }
 
-        /** Such as {@code publish[0] (tele/{device}/#)}. */
+        /** Describes the rule for people, for example as {@code publish[0] (tele/{device}/#)}. */
         public String rule() {
             return path + " (" + topic + ")";
         }
@@ -130,7 +133,7 @@ public final class PublishRule {
             return entity != null;
         }
 
-        /** Null if the rule has none, or cannot produce it. */
+        /** Returns the entity of the message; null if the rule defines none, or the message gives no valid id. */
         public @Nullable EntityId entity(Missing missing) {
             if (entity == null) {
                 return null;
@@ -151,7 +154,7 @@ public final class PublishRule {
             }
         }
 
-        /** Null if the rule has none, or cannot produce it. */
+        /** Returns the location of the message; null if the rule defines none, or the payload has no valid one. */
         public @Nullable ReportedLocation location(Missing missing) {
             if (location == null) {
                 return null;

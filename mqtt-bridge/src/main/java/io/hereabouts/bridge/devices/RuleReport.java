@@ -10,13 +10,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the devices file makes of a message, for people. A value that it does not produce is null. Immutable.
+ * A readable report of the values that the devices file derives from a message. A value that is not derived is null.
+ * Immutable.
  *
- * @param rule the first that matches
- * @param location as WKT
- * @param accuracy in metres
- * @param time by RFC 3339
- * @param missing by the name of each value that the rule cannot produce, why not
+ * @param rule the first rule that matches
+ * @param location the location as WKT
+ * @param accuracy the accuracy in metres
+ * @param time the time in the format of RFC 3339
+ * @param missing the reason why a value could not be derived, by the name of that value
  */
 public record RuleReport(
         @Nullable String rule,
@@ -49,7 +50,7 @@ public record RuleReport(
                 missing);
     }
 
-    /** A line for each value. */
+    /** Formats the report with one line for each value. */
     public List<String> lines() {
         List<String> lines =
                 new ArrayList<>(List.of(line("rule", rule), line("entity", entity), line("location", location)));

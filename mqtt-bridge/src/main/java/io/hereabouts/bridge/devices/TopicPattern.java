@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic filter whose wildcards may have names: {@code {name}} is one level, and {@code {name...}} one or more. There
- * is at most one of variable length, so matching is linear in the length of the topic name. Immutable.
+ * A topic filter whose wildcards may have names: {@code {name}} is one level, and {@code {name...}} one or more. At
+ * most one wildcard has a variable length, so matching is linear in the length of the topic name. Immutable.
  */
 final class TopicPattern {
 
@@ -29,7 +29,7 @@ final class TopicPattern {
     private final List<Level> levels = new ArrayList<>();
     private final List<String> variables = new ArrayList<>();
 
-    /** @throws IllegalArgumentException saying what is wrong */
+    /** @throws IllegalArgumentException if the pattern is invalid */
     TopicPattern(String source) {
         this.source = TopicFilter.parse(source).value();
         for (String level : source.split("/", -1)) {
@@ -99,7 +99,7 @@ final class TopicPattern {
         return slash < 0 ? topic.length() : slash;
     }
 
-    /** Where the topic name ends without its last levels; -1 if nothing is left. */
+    /** Returns the index of the slash before the last {@code count} levels; -1 if there are too few levels. */
     private static int beforeLast(String topic, int count) {
         int end = topic.length();
         for (int i = 0; i < count; i++) {

@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports what an edge knows of its clients. Lists are searched on the caller's thread, and the edge's thread is asked
- * about {@value #SLICE} clients at a time. Thread-safe.
+ * Reports on the clients of an edge, for operators. Lists are searched on the caller's thread. The edge loop is asked
+ * about only {@value #SLICE} clients at a time, so that deliveries go on in between. Thread-safe.
  */
 public final class ClientReports {
 
@@ -56,14 +56,14 @@ public final class ClientReports {
     /**
      * A subscription that the edge serves.
      *
-     * @param waitingFor what has to happen before routers send everything for it, in words; "nothing" if they do
+     * @param waitingFor describes why the subscription is not active yet; "nothing" if it is active
      */
     public record Served(Subscription subscription, String waitingFor) {}
 
     /**
      * The subscriptions of a client; empty if it has no session here.
      *
-     * @throws IllegalStateException if the edge's thread does not answer within 5 s
+     * @throws IllegalStateException if the edge loop does not answer within 5 s
      */
     public List<Served> served(String client) {
         return Futures.await(
@@ -74,7 +74,7 @@ public final class ClientReports {
                 "look up a client");
     }
 
-    /** The clients whose id, user or address contains the text in any case, by id. */
+    /** Lists the clients whose id, user or address contains the text, ignoring case. They are ordered by client id. */
     public Paging.Page<ClientInfo> list(String search, Paging paging) {
         String text = search.toLowerCase(Locale.ROOT);
         Predicate<String> matches =
@@ -87,7 +87,9 @@ public final class ClientReports {
         return new Paging.Page<>(found.size(), inSlices(paging.of(found), this::info));
     }
 
-    /** The subscriptions of one client, or of all for null, by client id. */
+    /**
+     * Lists the subscriptions of a client or, if the client is null, those of all clients in the order of their ids.
+     */
     public Paging.Page<SubscriptionInfo> subscriptions(@Nullable String client, Paging paging, Disclosure disclosure) {
         List<String> clients = client == null
                 ? sessions.all().map(SessionDirectory.Entry::client).toList()
@@ -110,7 +112,7 @@ public final class ClientReports {
      *
      * @param publication any of {@code topic}, {@code entity}, {@code location}, {@code geofence} and {@code payload};
      *     empty for no checks
-     * @throws IllegalArgumentException naming the one that is wrong
+     * @throws IllegalArgumentException if a value of the publication is invalid; the message names it
      */
     public Diagnosis diagnose(SessionDirectory.Entry session, Map<String, String> publication, Disclosure disclosure) {
         ByteBuffer payload = StandardCharsets.UTF_8.encode(publication.getOrDefault("payload", ""));
@@ -162,13 +164,13 @@ public final class ClientReports {
         return text.isEmpty() ? null : text;
     }
 
-    /** The checks of a publication for each of the client's subscriptions, named as {@link Explanation} does. */
+    /** Checks a publication against each subscription of a client. The paths are named as in {@link Explanation}. */
     private List<Explanation.Path> check(String client, Probe probe, Disclosure disclosure) {
         List<Explanation.Path> paths = new ArrayList<>();
         SubscriptionTable table = subscriptions.table();
         for (Served served : served(client)) {
             Subscription each = served.subscription();
-            // One task for each subscription, so that other clients are served in between.
+            // Each subscription gets its own task, so that the edge loop serves other clients in between.
             Future<Optional<List<Explanation.Step>>> checked =
                     loop.query(() -> Optional.ofNullable(table.get(each.key()))
                             .filter(Subscription::isRouted)
@@ -186,7 +188,7 @@ public final class ClientReports {
     private static SubscriptionInfo info(Served served, Disclosure disclosure) {
         Subscription of = served.subscription();
         boolean waits = of.isRouted() && !served.waitingFor().equals("nothing");
-        // the details name the partitions in which the neighborhood has members
+        // The details need a permission, because they name the partitions in which the neighborhood has members.
         String pending =
                 disclosure == Disclosure.OWN ? "the resolver or a router has not answered" : served.waitingFor();
         String waitingFor = of.constraint().isSuspended()

@@ -8,14 +8,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an edge says of a client, and of a publication if it was asked about one.
+ * An edge's report on a client and, optionally, on whether the client would get a given publication.
  *
- * @param deviceRule what the devices file makes of the publication; null if no rule matches
- * @param checks for each subscription
+ * @param deviceRule the values that the devices file derives from the publication; null if no rule matches
+ * @param checks the results for each subscription of the client
  */
 public record Diagnosis(ClientInfo client, @Nullable RuleReport deviceRule, List<Explanation.Path> checks) {
 
-    /** Replaces {@link Explanation#AT_EDGE} by what the edge has checked; empty if it lacks the subscription. */
+    /** Replaces {@link Explanation#AT_EDGE} by the edge's checks. Returns empty if the edge lacks the subscription. */
     public Optional<Explanation.Path> complete(Explanation.Path path) {
         return checks.stream()
                 .filter(checked -> checked.subscription().equals(path.subscription()))

@@ -55,27 +55,26 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains why a client gets, or does not get, the publications about an entity. Follows them backwards through what
- * Kafka holds, from the client's subscriptions over its edge's interests and the filters in the entity's partition to
- * the router that applies them. Only reads. What becomes of a delivery in an edge is shown by that edge's metrics. For
- * one thread.
+ * Explains why a client does or does not get a publication. It follows the route backwards through Kafka: from the
+ * client's subscriptions to the interests of its edge, the filters in the entity's partition, and the router that
+ * applies them. It writes nothing. The checks that need the state of an edge are in {@link Probe}. Not thread-safe.
  */
 public final class Explanation {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Stands for the checks of a {@link Probe}. */
+    /** A placeholder for the checks that only the client's edge can make; see {@link Probe}. */
     public static final Step AT_EDGE = new Step(false, "only its edge can check its geofence and content filter");
 
     /**
      * One condition for the client to get the publications.
      *
-     * @param holds whether it is met
-     * @param text what there is, or what is missing
+     * @param holds whether the condition is met
+     * @param text the finding, for people
      */
     public record Step(boolean holds, String text) {
 
-        /** Stands for a check whose result the caller may not know. */
+        /** Creates a placeholder for a check whose result the caller is not permitted to know. */
         static Step unchecked(String what, Permission needed) {
             return new Step(false, "checking " + what + " needs the permission " + needed);
         }
@@ -84,7 +83,7 @@ public final class Explanation {
     /**
      * The conditions for one subscription.
      *
-     * @param subscription as its client named it
+     * @param subscription a description with the topic filter, the name and the edge
      */
     public record Path(String subscription, List<Step> steps) {
         public Path {
@@ -98,10 +97,10 @@ public final class Explanation {
     }
 
     /**
-     * Where to look.
+     * The installation to inspect.
      *
-     * @param topics of any generation
-     * @param edgeTimeout after how long without a heartbeat routers take an edge for silent
+     * @param topics the Kafka topics of any generation
+     * @param edgeTimeout the time without a heartbeat after which routers regard an edge as down
      */
     public record Stack(KafkaConnection kafka, TopicCatalogue topics, Duration edgeTimeout) {}
 
@@ -122,20 +121,20 @@ public final class Explanation {
         this.entity = entity;
         this.topic = topic;
         this.clock = clock;
-        // without an entity, what matters is in every partition
+        // The interests that match a message without an entity are in every partition, so any partition will do.
         int partition = entity == null ? 0 : Partitions.partitionOf(entity, topics.partitions());
         this.filters = new TopicPartition(topics.filters(), partition);
         this.publications = new TopicPartition(topics.publications(), partition);
     }
 
     /**
-     * Inspects the current state.
+     * Reads the current state from Kafka, which blocks.
      *
-     * @param entity null for publications without one
+     * @param entity null for a message without an entity
      * @param topic the topic name that is published to; null for any
-     * @param clock about as Kafka's
+     * @param clock should agree with Kafka's clock, because it is compared with the heartbeats
      * @return one path for each subscription of the client; empty if it has none
-     * @throws TimeoutException if Kafka does not answer, or refuses to
+     * @throws TimeoutException if Kafka does not answer, or refuses a request
      */
     public static List<Path> of(
             Stack stack,
@@ -203,7 +202,7 @@ public final class Explanation {
                             ? new Step(true, "its edge has asked for it")
                             : new Step(false, "its edge has not asked the resolver for it"));
             if (interest.neighborhood().hasMembers() && disclosure == Disclosure.OWN) {
-                // the filters too show in which partitions the neighborhood has members
+                // The filters are left out too, because they show in which partitions the neighborhood has members.
                 steps.add(Step.unchecked("its neighborhood", Permission.READ_WORLD));
             } else {
                 steps.addAll(filterSteps(interest, applicable, router, edges));
@@ -296,8 +295,8 @@ public final class Explanation {
     }
 
     /**
-     * Whether the interest's edge is the one of its group that gets what is about the entity. Which of its members gets
-     * it is that edge's choice.
+     * Checks whether routers send the entity's publications to this edge, out of all edges of the shared subscription
+     * group. The edge then chooses one of its members.
      */
     private Step chosen(
             EntityId entity, Interest own, Collection<ConsumerRecord<byte[], byte[]>> filtersNow, EdgeRegistry edges) {
@@ -307,7 +306,7 @@ public final class Explanation {
                     .filter(interest -> interest.group().equals(own.group()))
                     .ifPresent(interest -> all.add(interest.edge()));
         }
-        // as routers see it, who compare with the last record of all
+        // Like a router, this measures the age of a lease against the newest record, not against a clock.
         List<EdgeId> silent = edges.expired(leaseAge);
         EdgeId chosen = Rendezvous.choose(
                 all,
@@ -320,7 +319,7 @@ public final class Explanation {
                         + " has what is about " + entity + ", for one of its members");
     }
 
-    /** How far the routers are with the entity's partition. */
+    /** The progress of the routers in the entity's partition. */
     private record Router(String group, long appliedUpTo, long lag) {
 
         Step applied(long offset) {
@@ -359,7 +358,7 @@ public final class Explanation {
         }
     }
 
-    /** Keeps the latest record of some keys only: the caller may lack the memory for all that a large system holds. */
+    /** Collects the latest record of each wanted key. All records of a large system might not fit into memory. */
     private static Consumer<ConsumerRecord<byte[], byte[]>> latest(
             Map<String, ConsumerRecord<byte[], byte[]>> into, Predicate<byte[]> wanted) {
         return record -> {
@@ -377,7 +376,7 @@ public final class Explanation {
                     ? Optional.of(Keys.parseFilterInterest(filterKey)).filter(Interest::isShared)
                     : Optional.empty();
         } catch (UndecodableException e) {
-            // no router can read it either
+            // Routers cannot decode this key either, so it has no effect on routing.
             return Optional.empty();
         }
     }

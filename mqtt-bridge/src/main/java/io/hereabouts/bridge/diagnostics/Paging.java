@@ -5,16 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a list that is asked for.
+ * The requested part of a list.
  *
- * @param limit 0 to {@value #MAX_LIMIT}
+ * @param offset the index of the first item
+ * @param limit the maximum number of items, from 0 to {@value #MAX_LIMIT}
  */
 public record Paging(int offset, int limit) {
 
     public static final int MAX_LIMIT = 1_000;
     private static final int DEFAULT_LIMIT = 100;
 
-    /** @param total of the whole list */
+    /** @param total the number of items in the whole list */
     public record Page<T>(int total, List<T> items) {}
 
     /** @throws HttpStatusException 400, naming the query parameter that is out of range */
@@ -31,7 +32,7 @@ public record Paging(int offset, int limit) {
         return Integer.parseInt(text);
     }
 
-    /** What it asks of the {@code size} items that begin at index {@code start} of the whole list. */
+    /** Translates this request to the sublist of {@code size} items that begins at index {@code start}. */
     public Paging within(int start, int size) {
         int from = Math.max(0, offset - start);
         return new Paging(from, Math.max(0, Math.min(size, offset + limit - start) - from));

@@ -23,9 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A publication that is not sent, but explained: the checks that only the subscriber's edge can make. Not thread-safe.
- */
+/** A hypothetical publication, with the checks that only the subscriber's edge can make on it. Not thread-safe. */
 record Probe(
         String entity, long time, @Nullable Location location, @Nullable Area geofence, ContentFilter.Input content) {
 
@@ -59,7 +57,7 @@ record Probe(
         }
     }
 
-    /** Checks all but the content filter, on the edge's thread. */
+    /** Checks everything except the content filter. Must be called on the edge loop. */
     List<Explanation.Step> check(
             Subscription subscription, SubscriptionTable table, Events events, Disclosure disclosure) {
         List<Explanation.Step> steps = new ArrayList<>();
@@ -84,7 +82,7 @@ record Probe(
         if (constraint.detection() != null && disclosure != Disclosure.ALL) {
             steps.add(Explanation.Step.unchecked("its events against earlier fixes", Permission.ADMINISTER));
         } else if (constraint.detection() != null && location != null && table.areaOf(subscription) != null) {
-            // being outside is no obstacle to an exit
+            // A location outside the area can still cause an event, such as an exit, so only the events decide.
             steps.replaceAll(step -> new Explanation.Step(true, step.text()));
             steps.add(causes(
                     events.preview(subscription, new Fix(entity, location, 0, time, time, 0)), constraint.detection()));
@@ -100,7 +98,7 @@ record Probe(
         return steps;
     }
 
-    /** Checks the content filter. The caller chooses filter and payload, so this must not run on the edge's thread. */
+    /** Checks the content filter. The caller chooses filter and payload, so this must not run on the edge loop. */
     List<Explanation.Step> checkContent(Constraint constraint) {
         List<Explanation.Step> steps = new ArrayList<>();
         if (constraint.contentFilter() != null && !constraint.isSuspended()) {

@@ -1,4 +1,4 @@
-/** What an operator can ask about a client. */
+/** Reports on clients, and explains why a client does or does not get a publication. */
 @NullMarked
 package io.hereabouts.bridge.diagnostics;
 

@@ -25,27 +25,30 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects events for the sessions of an edge. The state belongs to a session, and is a function of the deliveries that
- * it was offered: so it is stored with the cursor, and goes on from there after a restart or on another edge. A fix
- * costs one lookup for each session and topic filter that it matches. Has no I/O. Owned by the edge's thread.
+ * Detects events for the sessions of an edge. The state of a session depends only on the deliveries that the session
+ * was offered. It is therefore stored with the session's cursor, and detection continues from there after a restart or
+ * on another edge.
+ *
+ * <p>A fix costs one lookup for each session and topic filter that it matches. This class does no I/O. Confined to the
+ * edge loop.
  */
 public final class Events implements SubscriptionTable.DetectionListener {
 
-    /** Memory for the state of all sessions. */
+    /** The limit on the memory for the event state of all sessions. */
     public static final long MAX_BYTES = 256L << 20;
 
     /**
-     * A session's state as Kafka has it.
+     * The event state of a session in the form that is stored in Kafka.
      *
-     * @param pages framed {@link TrackPage}s in the order of their numbers; the same array as long as a page exists
+     * @param pages the encoded {@link TrackPage}s, ordered by number. A page keeps the same array while it exists.
      */
     public record Stored(StoredEvents cursor, Map<Long, byte[]> pages) {}
 
     /**
-     * What a fix would cause.
+     * The events that a fix would cause.
      *
-     * @param hasEntered whether its thing is on a visit before it
-     * @param isLate whether the session has had a newer one
+     * @param hasEntered whether the moving thing is already inside before the fix
+     * @param isLate whether the session has already processed a newer fix of the same thing
      */
     public record Preview(boolean hasEntered, boolean isLate, List<Event> events) {}
 
@@ -57,7 +60,8 @@ public final class Events implements SubscriptionTable.DetectionListener {
     private long bytes;
 
     /**
-     * @param maxBytes beyond it, the largest sessions of the user who has most forget their oldest things
+     * @param maxBytes the memory limit. Beyond it, the oldest tracks are evicted from the largest sessions of the user
+     *     who takes the most memory.
      * @param userOf gives the user of a client id; null without a security file
      */
     public Events(EdgeMetrics metrics, long maxBytes, Function<String, @Nullable String> userOf) {
@@ -104,22 +108,22 @@ public final class Events implements SubscriptionTable.DetectionListener {
         return byClient.isEmpty();
     }
 
-    /** Whether this client has one. */
+    /** Whether the client has a subscription to events. */
     public boolean areDetectedFor(String client) {
         return byClient.containsKey(client);
     }
 
     /**
-     * Takes a fix; returns its events in the order of {@link Event}.
+     * Processes a fix, and returns its events in the order of {@link Event}.
      *
-     * @param handles of its delivery
-     * @param sessions is given each client and the work for it, and runs that if the fix is new to the client's session
+     * @param handles the handles in the delivery of the fix
+     * @param sessions receives each client id with a task, and must run the task if the fix is new to that session
      */
     public List<Detected> detect(String topic, List<Long> handles, Fix fix, BiConsumer<String, Runnable> sessions) {
         List<Detected> detected = new ArrayList<>();
         byFilter.forEachMatching(topic, same -> {
             for (Tracker tracker : same) {
-                if (tracker.isAmong(handles)) {
+                if (tracker.hasAnyHandle(handles)) {
                     sessions.accept(tracker.client, () -> detect(tracker, handles, fix, detected));
                 }
             }
@@ -157,7 +161,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
         }
     }
 
-    /** Frees a twentieth, so that ranking the sessions is rare. */
+    /** Evicts tracks until 5 % of the memory is free, so that the sessions rarely have to be ranked. */
     private void evict() {
         Map<@Nullable String, UserShare> byUser = new HashMap<>();
         byClient.forEach((client, log) -> byUser.computeIfAbsent(userOf.apply(client), user -> new UserShare())
@@ -180,7 +184,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
         }
     }
 
-    /** What the fix would cause for a subscription to events that is served; changes no state. */
+    /** Computes the events that a fix would cause for an active subscription to events, without applying the fix. */
     public Preview preview(Subscription subscription, Fix fix) {
         return log(subscription.client())
                 .map(log -> log.trackers.get(subscription.topicFilter()))
@@ -188,21 +192,21 @@ public final class Events implements SubscriptionTable.DetectionListener {
                 .preview(subscription, fix);
     }
 
-    /** Whether the client has had an event, or an area of its has changed, since {@link #encode}. */
+    /** Whether the client has had an event, or one of its areas has changed, since the last {@link #encode}. */
     public boolean haveChanged(String client) {
         TrackLog log = byClient.get(client);
         return log != null && log.isOutdated();
     }
 
-    /** What is to be stored with the client's cursor; empty if it has no subscription to events. */
+    /** Encodes the state to store with the client's cursor; empty if the client has no subscription to events. */
     public Optional<Stored> encode(String client) {
         return log(client).map(TrackLog::encode);
     }
 
     /**
-     * To be called after the session's subscriptions are restored.
+     * Restores the event state of a session. Its subscriptions must have been restored first.
      *
-     * @throws UndecodableException after it has restored what comes before the page that cannot be read
+     * @throws UndecodableException if a page cannot be read; the pages before it stay restored
      */
     public void restore(String client, Stored stored) throws UndecodableException {
         TrackLog log = byClient.get(client);
@@ -216,7 +220,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
     }
 
     /**
-     * From now on, keeps what {@link #export} needs for this offset and later ones.
+     * Keeps the history that {@link #export} needs for the offset {@code from} and later ones.
      *
      * @param position the offset up to which the session has been offered its deliveries
      */
@@ -225,8 +229,8 @@ public final class Events implements SubscriptionTable.DetectionListener {
     }
 
     /**
-     * A state from which the deliveries from the {@linkplain #retain retained} offset on give the same events again, as
-     * much of it as fits one page. Empty if it is not known.
+     * Returns the state from which the deliveries since the {@linkplain #retain retained} offset cause the same events
+     * again. The state is cut off after one page. Returns empty if the history does not reach back to that offset.
      */
     public Optional<StoredEvents> export(String client, long from) {
         return log(client).map(log -> log.export(from));
@@ -236,7 +240,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
         return Optional.ofNullable(byClient.get(client));
     }
 
-    /** About how much memory the state takes. */
+    /** The estimated memory of the event state, in bytes. */
     public long bytes() {
         return bytes;
     }

@@ -11,21 +11,24 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A subscription to events. It stays the same object when that is replaced, so that visits go on. */
+/**
+ * A subscription to events, with its current area. Replacing the subscription keeps this object, so that visits
+ * continue.
+ */
 final class Fence {
 
-    /** Most tracks that are inside have just this, and share it. */
+    /** The list with one visit to this fence. Most tracks inside the fence share it, which saves memory. */
     final List<Visit> soleVisit = List.of(new Visit(this, 0));
 
     Subscription subscription;
 
-    /** Null while it has nothing to follow. */
+    /** Null while the area is unknown, for example for {@code AROUND} while the client has no location. */
     @Nullable
     Area area;
 
     FenceIndex.@Nullable Entry<Fence> entry;
 
-    /** Its visits are then left out wherever they are met. */
+    /** Whether the subscription has ended. Its visits are not deleted at once, but skipped when they are read. */
     boolean removed;
 
     Fence(Subscription subscription) {
@@ -44,13 +47,13 @@ final class Fence {
         return area != null && area.covers(location, budget);
     }
 
-    /** Whether a fix that it does not cover is too near for an exit. */
+    /** Whether a fix outside the area is within the hysteresis or its own accuracy, so that it causes no exit. */
     boolean tolerates(Fix fix, WorkBudget budget) {
         double metres = Math.max(detection().hysteresis(), fix.accuracy());
         return area != null && metres > 0 && area.isNear(fix.location(), metres, budget);
     }
 
-    /** For a line that ends outside. */
+    /** Whether the line begins outside the area and passes through it. The caller has checked that it ends outside. */
     boolean isCrossedBy(Location from, Location to, WorkBudget budget) {
         return area != null && area.isCrossedBy(from, to, budget) && !area.covers(from, budget);
     }

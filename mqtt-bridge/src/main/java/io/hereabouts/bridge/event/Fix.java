@@ -3,12 +3,12 @@ package io.hereabouts.bridge.event;
 import io.hereabouts.model.geofence.Location;
 
 /**
- * Where a moving thing was, by one publication. Times are milliseconds since 1970.
+ * The position of a moving thing according to one publication. Times are milliseconds since 1970.
  *
- * @param thing the entity or, with U+0000 before its id, the publishing client
- * @param accuracy metres; 0 if unknown
- * @param time when it was there
+ * @param thing the entity id or, without an entity, U+0000 followed by the publisher's client id
+ * @param accuracy the accuracy in metres; 0 if it is unknown
+ * @param time when the thing was at the location
  * @param arrival when the publication was stored
- * @param offset of its delivery
+ * @param offset the offset of the delivery
  */
 public record Fix(String thing, Location location, double accuracy, long time, long arrival, long offset) {}

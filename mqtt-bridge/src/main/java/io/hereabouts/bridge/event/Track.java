@@ -7,9 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last fix of a moving thing, the fences that it is in, and the rules on its time. One fix with a wrong date must
- * not make all later ones too old. So a leap of more than a day is plausible only if the time of arrival or the next fix
- * agrees, and a date that far beyond the arrival never is. Times are milliseconds since 1970. Owned by one thread.
+ * The last fix of a moving thing, and the fences that the thing is in.
+ *
+ * <p>One fix with a wrong date must not make all later fixes look outdated. A jump of more than a day is therefore
+ * plausible only if the time of arrival or the next fix confirms it. A date more than a day after the arrival is never
+ * plausible. Times are milliseconds since 1970. Confined to the edge loop.
  */
 final class Track {
 
@@ -17,7 +19,7 @@ final class Track {
     private static final long MAX_CROSSING = Duration.ofMinutes(5).toMillis();
     private static final long NEVER = Long.MIN_VALUE / 4;
 
-    /** With its entry in a map, its stored form, and the thing's name but for the characters. */
+    /** The fixed memory of a track, including its map entry and its stored form, but not the characters of its name. */
     private static final int BYTES = 200;
 
     private static final int VISIT_BYTES = 32;
@@ -31,7 +33,7 @@ final class Track {
     /** The last time that was plausible. */
     long plausible = NEVER;
 
-    /** Immutable. */
+    /** The current visits. The list is immutable, so that tracks can share it. */
     List<Visit> visits = List.of();
 
     Track(Tracker tracker, String thing) {
@@ -43,13 +45,13 @@ final class Track {
         return fix.time() < plausible || (fix.time() < time && time - fix.time() <= MAX_LEAP);
     }
 
-    /** Where the thing has come from; null if that was too long before for a straight line. */
+    /** Returns the location before the fix; null if that location is too old to assume a straight line between them. */
     @Nullable
     Location origin(Fix fix) {
         return isFollowedBy(fix, MAX_CROSSING) ? new Location(lon, lat) : null;
     }
 
-    /** Takes a fix that it is not newer than; returns how many milliseconds have passed for certain. */
+    /** Moves the track to a fix that is not outdated. Returns the milliseconds that have certainly passed. */
     long advance(Fix fix) {
         if (plausible == NEVER && time <= Math.min(fix.time(), fix.arrival())) {
             plausible = time;
@@ -89,7 +91,7 @@ final class Track {
         plausible = other.plausible;
     }
 
-    /** About how much memory it takes. */
+    /** The estimated memory of this track, in bytes. */
     long bytes() {
         return BYTES + 2L * thing.length() + (long) VISIT_BYTES * visits.size();
     }

@@ -25,16 +25,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event state of one session, and its stored form: a log of changed tracks in pages, whose end is part of the
- * cursor. Storing costs time in proportion to what has changed. When the log has twice as many tracks as there are, new
- * pages replace it. Owned by the edge's thread.
+ * The event state of one session, and its stored form. The stored form is a log of changed tracks, divided into pages;
+ * the newest entries are part of the session's cursor. Storing therefore takes time in proportion to the changes. The
+ * log is compacted when it has twice as many entries as there are tracks. Confined to the edge loop.
  */
 final class TrackLog {
 
-    /** So many changed tracks are written with each cursor before they become a page. */
+    /** The number of changed tracks that are stored in the cursor. Beyond it, they are moved to a page. */
     private static final int MAX_RECENT = 64;
 
-    /** The memory of the tracks in a page, which takes about a fifth of that. */
+    /** The limit on the memory of the tracks in one page. The encoded page takes about a fifth of that. */
     private static final long PAGE_BYTES = 2L << 20;
 
     private static final int MAX_UNDO = 10_000;
@@ -45,14 +45,14 @@ final class TrackLog {
 
     private final Map<Long, byte[]> pages = new LinkedHashMap<>(2);
 
-    /** Null while all is to be written anew, as for a session that is never stored. */
+    /** The tracks that changed since the last page; null if the next {@link #encode} must write all tracks. */
     private @Nullable Set<Track> recent;
 
     private long nextPage;
     private long logged;
     private boolean outdated;
 
-    /** Tracks as they were before their events, from an offset on. Kept once {@link #retain} has been called. */
+    /** The state of each track before each of its events. It is recorded only after {@link #retain} was called. */
     private final Deque<Undo> undo = new ArrayDeque<>(0);
 
     private long undoFrom = Long.MAX_VALUE;
@@ -63,7 +63,7 @@ final class TrackLog {
         }
     }
 
-    /** The delivery at this offset has caused an event. */
+    /** Records that the delivery at this offset has caused an event. */
     void caused(long offset, Track before) {
         outdate();
         if (undoFrom != Long.MAX_VALUE && undo.add(new Undo(offset, before)) && undo.size() > MAX_UNDO) {
@@ -71,7 +71,7 @@ final class TrackLog {
         }
     }
 
-    /** Reading the deliveries again from the stored cursor would repeat events, or give others. */
+    /** Marks the stored cursor as outdated: resuming from it would duplicate events, or cause different ones. */
     void outdate() {
         outdated = true;
     }
@@ -84,7 +84,7 @@ final class TrackLog {
         undo.removeIf(each -> each.before.tracker == removed);
     }
 
-    /** The pages may have visits that are no more. */
+    /** Makes the next {@link #encode} write all tracks, because the stored pages may contain deleted visits. */
     void rewrite() {
         recent = null;
     }
@@ -124,7 +124,10 @@ final class TrackLog {
         }
     }
 
-    /** See {@link Events#export}. A track without events since then may be newer: its fixes are too old, and had none. */
+    /**
+     * See {@link Events#export}. A track without events since the offset is exported in its current state. That is
+     * harmless: its fixes will be ignored as outdated, and they caused no events the first time either.
+     */
     @Nullable
     StoredEvents export(long from) {
         if (from < undoFrom) {
@@ -140,7 +143,7 @@ final class TrackLog {
         return trackers.values().stream().flatMap(Tracker::tracks);
     }
 
-    /** Takes as many tracks as fit. */
+    /** Encodes as many of the tracks as fit into one page. */
     private static byte[] page(Iterator<Track> tracks) {
         Map<String, Integer> names = new LinkedHashMap<>();
         ToIntFunction<String> index = name -> names.computeIfAbsent(name, absent -> names.size());
@@ -168,7 +171,7 @@ final class TrackLog {
         return Framing.encode(new TrackPage(List.copyOf(names.keySet()), stored));
     }
 
-    /** Leaves out what belongs to no subscription. */
+    /** Restores the tracks, except the tracks and visits whose subscription no longer exists. */
     void restore(Events.Stored stored) throws UndecodableException {
         nextPage = stored.cursor().getFirstPage() + stored.cursor().getPages();
         try {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows moving things for the subscriptions to events that one session has on one topic filter. A fix costs time in
- * proportion to the fences that its thing is in or near, however many there are. Has no I/O and no clock: the same
- * fixes give the same events. Owned by the edge's thread.
+ * proportion to the fences that its thing is in or near, not to the number of all fences. The tracker uses no I/O and
+ * no clock, so the same fixes always cause the same events. Confined to the edge loop.
  */
 final class Tracker {
 
@@ -33,7 +33,7 @@ final class Tracker {
     final String client;
     final TopicFilter topicFilter;
 
-    /** By the names of their subscriptions. */
+    /** The fences, by the name of their subscription. */
     final Map<String, Fence> fences = new HashMap<>(2);
 
     /** How many fences are routed by each handle. */
@@ -41,7 +41,7 @@ final class Tracker {
 
     private final FenceIndex<Fence> index = new FenceIndex<>();
 
-    /** By thing, those without a visit and those with one; each in the order of their last fixes. */
+    /** The tracks without a visit, by thing. Both this map and {@link #inside} begin with the least recently used. */
     private final Map<String, Track> outside = new LinkedHashMap<>(2, 0.75f, true);
 
     private final Map<String, Track> inside = new LinkedHashMap<>(2, 0.75f, true);
@@ -83,16 +83,16 @@ final class Tracker {
         detectingCross += fence.detects(Event.CROSS) ? sign : 0;
     }
 
-    /** Whether a delivery with these handles is for one of its fences. */
-    boolean isAmong(List<Long> routed) {
+    /** Whether a delivery with these handles concerns one of this tracker's fences. */
+    boolean hasAnyHandle(List<Long> routed) {
         return !Collections.disjoint(handles.keySet(), routed);
     }
 
     /**
-     * Takes a fix, and adds its events.
+     * Processes a fix, and adds its events to {@code out}.
      *
-     * @param routed the handles of its delivery; it does not concern fences in other neighborhoods
-     * @return false if it is older than the last, and has changed nothing
+     * @param routed the handles in the delivery; fences with other handles are left unchanged
+     * @return false if the fix was ignored, because it is older than the last fix of its thing
      * @throws TooComplexException if the tests take too much work; the fix then causes no event
      */
     boolean detect(Fix fix, List<Long> routed, List<Detected> out) {
@@ -156,7 +156,7 @@ final class Tracker {
         return visits;
     }
 
-    /** See {@link Events#preview}; it tries the fix on a tracker of its own. */
+    /** See {@link Events#preview}. The fix is applied to a temporary tracker. */
     Events.Preview preview(Subscription subscription, Fix fix) {
         String name = subscription.name().orElseThrow();
         Fence fence = Objects.requireNonNull(fences.get(name));
@@ -178,7 +178,7 @@ final class Tracker {
                 hasEntered, isLate, detected.stream().map(Detected::event).toList());
     }
 
-    /** The thing's track; a new one if it has none. */
+    /** Returns the track of a thing, and creates it if necessary. */
     Track track(String thing) {
         Track track = inside.get(thing);
         return track != null
@@ -190,7 +190,7 @@ final class Tracker {
                 });
     }
 
-    /** Sets the visits of one of its tracks. */
+    /** Sets the visits of a track, and moves the track between {@link #inside} and {@link #outside} accordingly. */
     void visit(Track track, List<Visit> visits) {
         if (track.visits.isEmpty() != visits.isEmpty()) {
             (visits.isEmpty() ? inside : outside).remove(track.thing);
@@ -201,7 +201,7 @@ final class Tracker {
         bytes += track.bytes();
     }
 
-    /** Forgets the oldest track, of those outside if there are any: forgetting a visit costs its exit. */
+    /** Evicts the oldest track. Tracks outside all fences go first, because evicting a visit loses its exit event. */
     void evict() {
         if (outside.isEmpty()) {
             log.rewrite();
@@ -211,7 +211,7 @@ final class Tracker {
         oldest.remove();
     }
 
-    /** Those inside first. */
+    /** Returns all tracks, beginning with the tracks that are inside a fence. */
     Stream<Track> tracks() {
         return Stream.concat(inside.values().stream(), outside.values().stream());
     }

@@ -6,13 +6,13 @@ import java.util.List;
 /**
  * A thing's stay in a fence, from enter to exit. Immutable.
  *
- * @param millis of location time since the enter; counted only while a dwell event is awaited
+ * @param millis the time since the enter event, by the dates of the fixes; counted only while a dwell event is awaited
  */
 record Visit(Fence fence, long millis) {
 
     private static final long DWELT = -1;
 
-    /** The visit after one more fix, so many milliseconds later; adds the events of that. */
+    /** Returns this visit after a further fix, {@code elapsed} milliseconds later, and adds the events of that fix. */
     Visit stay(long elapsed, boolean covered, List<Detected> out) {
         if (covered) {
             fence.report(Event.INSIDE, true, out);

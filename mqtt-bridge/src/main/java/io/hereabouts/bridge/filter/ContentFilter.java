@@ -21,18 +21,18 @@ public final class ContentFilter {
     /** The longest expression, in characters. */
     public static final int MAX_LENGTH = 2_048;
 
-    /** What an expression says of a message. */
+    /** The result of evaluating an expression on a message. */
     public enum Verdict {
         TRUE,
         FALSE,
-        /** The payload is not JSON, lacks a field or has another type there: it counts as false. */
+        /** The payload is not JSON, or a field is missing or has the wrong type. The filter then counts as false. */
         FAILED
     }
 
-    /** Characters of all cached expressions. Compiling takes a millisecond, and a fleet uses the same few. */
+    /** The capacity of the cache in characters. Compiling takes a millisecond, and many clients use the same filter. */
     private static final int CACHED_CHARACTERS = 100_000;
 
-    /** What an entry weighs besides its text: the program of even the shortest expression takes most of a kilobyte. */
+    /** The fixed weight of a cache entry. Even the shortest expression compiles to nearly a kilobyte. */
     private static final int ENTRY_CHARACTERS = 200;
 
     private static final LruCache<String, ContentFilter> CACHE =
@@ -52,7 +52,11 @@ public final class ContentFilter {
         this.readsPayload = expression.contains("payload");
     }
 
-    /** @throws IllegalArgumentException saying what is wrong, and in which column */
+    /**
+     * Compiles an expression, or takes it from a cache.
+     *
+     * @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column
+     */
     public static ContentFilter compile(String expression) {
         ContentFilter filter;
         synchronized (CACHE) {
@@ -103,17 +107,18 @@ public final class ContentFilter {
         private final Map<ContentFilter, Verdict> verdicts = new HashMap<>(2);
 
         /**
-         * For one thread.
+         * Creates the input for use by one thread.
          *
-         * @param entity empty if it has none
-         * @param payload its remaining bytes; not changed
+         * @param entity an empty string if the message has no entity
+         * @param payload its remaining bytes are the payload; the buffer is not changed
          */
         public Input(String topic, String entity, List<UserProperty> properties, ByteBuffer payload) {
             this.variables = new Variables(topic, entity, properties, payload);
         }
 
         /**
-         * Parses the payload now if the filter may need it: that time is the publisher's doing, and serves all filters.
+         * Parses the payload now if the filter may need it. That keeps the time for parsing, which depends on the
+         * publisher and serves all filters, out of one subscriber's CPU quota.
          */
         public void prepare(ContentFilter filter) {
             if (filter.readsPayload) {

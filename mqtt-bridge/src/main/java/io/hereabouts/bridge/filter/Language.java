@@ -35,10 +35,10 @@ final class Language {
     private static final int MAX_DEPTH = 32;
     private static final int MAX_PATTERN_LENGTH = 256;
 
-    /** Of the product of a pattern's repetition counts, which RE2 unrolls. */
+    /** The limit on the product of a pattern's repetition counts, because RE2 unrolls repetitions. */
     private static final int MAX_REPETITIONS = 1_000;
 
-    /** Of the instructions of all patterns of an expression; each may run for every character of the subject. */
+    /** The limit on the RE2 instructions of all patterns in an expression. Each can run for every input character. */
     private static final int MAX_INSTRUCTIONS = 256;
 
     /** To ignore case, RE2 visits every character of a range. That takes milliseconds for a wide range. */
@@ -60,7 +60,10 @@ final class Language {
 
     private static final Pattern REPETITION = Pattern.compile("\\{(?:\\d*,)?(\\d+),?}");
 
-    /** CEL has no arithmetic on mixed numbers, and those of JSON are doubles: {@code payload.n * 2} would fail. */
+    /**
+     * The operators for a double and an integer. CEL has no arithmetic on mixed types, and JSON numbers are doubles, so
+     * {@code payload.n * 2} would fail without these.
+     */
     private static final Map<String, CelFunctionOverload.Binary<Double, Double>> ARITHMETIC = Map.of(
             "_+_",
             Double::sum,
@@ -133,7 +136,8 @@ final class Language {
         if (expression.length() > ContentFilter.MAX_LENGTH) {
             throw invalid(-1, "has " + expression.length() + " characters, the limit is " + ContentFilter.MAX_LENGTH);
         }
-        // line breaks in a user property arrive as spaces, so it would take all later lines with it
+        // Comments are refused. Line breaks in a user property arrive as spaces, so a comment would swallow all
+        // following lines.
         int comment = STRING.matcher(expression)
                 .replaceAll(literal -> " ".repeat(literal.group().length()))
                 .indexOf("//");
@@ -229,7 +233,7 @@ final class Language {
         }
     }
 
-    /** @param column from 0; negative if it is unknown */
+    /** @param column the column, counted from 0; negative if it is unknown */
     private static IllegalArgumentException invalid(int column, String why) {
         return new IllegalArgumentException((column < 0 ? "" : "column " + (column + 1) + ": ") + why);
     }

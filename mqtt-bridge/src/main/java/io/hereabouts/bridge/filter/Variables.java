@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The variables of a {@link ContentFilter} for one message. For one thread. */
+/** The variables of a {@link ContentFilter} for one message. Not thread-safe. */
 final class Variables implements CelVariableResolver {
 
     private static final int MAX_SIZE = 64 << 10;
@@ -30,7 +30,7 @@ final class Variables implements CelVariableResolver {
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNestingDepth(MAX_DEPTH)
                             .build())
-                    // clients choose the names
+                    // Clients choose the field names, so Jackson must not keep them in its shared table.
                     .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -96,7 +96,7 @@ final class Variables implements CelVariableResolver {
         }
     }
 
-    /** As the CEL specification maps JSON: every number is a double. */
+    /** Converts JSON to CEL values as the CEL specification says, so every number becomes a double. */
     private Object value(JsonNode node) {
         payloadValues++;
         if (node.isObject()) {

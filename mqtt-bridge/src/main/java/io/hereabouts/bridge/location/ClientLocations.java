@@ -17,12 +17,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The locations of an edge's sessions, by client and by place. They are never logged. Owned by the edge's thread. */
+/**
+ * The locations of an edge's clients, indexed by client id and by place. Locations are never logged. Confined to the
+ * edge loop.
+ */
 public final class ClientLocations {
 
     private final Map<String, LastLocation> last = new HashMap<>();
 
-    /** Only those that are fresh. */
+    /** Contains only the locations that are not older than {@link #maxAge}. */
     private final LocationIndex<String> index = new LocationIndex<>();
 
     private final NavigableSet<Receipt> receipts =
@@ -64,17 +67,17 @@ public final class ClientLocations {
         return expired;
     }
 
-    /** What is stored with the session, however old. */
+    /** Returns the client's last location however old it is, for storing it with the session. */
     public @Nullable LastLocation last(String client) {
         return last.get(client);
     }
 
-    /** Null if the client has none, or only one that is too old. */
+    /** Returns the client's location; null if it has none, or if the location is too old. */
     public @Nullable Location of(String client) {
         return index.get(client);
     }
 
-    /** As {@link #of}, with accuracy and time. */
+    /** Returns the same location as {@link #of}, with its accuracy and time. */
     public @Nullable ReportedLocation reportedBy(String client) {
         return of(client) == null
                 ? null

@@ -9,36 +9,36 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The location that a client has reported last, and the rules on its time. Times are milliseconds since 1970.
- * Immutable.
+ * The last location that a client has reported. Times are milliseconds since 1970. Immutable.
  *
- * @param accuracy in metres; 0 if unknown
- * @param time a location that is dated earlier does not move the client
- * @param unconfirmedTime of the last location if it was dated too far ahead to be believed at once; else 0
+ * @param accuracy the accuracy in metres; 0 if it is unknown
+ * @param time the last trusted date; a report with an earlier date does not move the client
+ * @param unconfirmedTime the date of this location if it is too far ahead to be trusted yet; otherwise 0
  */
 public record LastLocation(Location location, float accuracy, long time, long receivedAt, long unconfirmedTime) {
 
-    /** A date that is further ahead may be that of a wrong clock. */
+    /** The largest jump forward in time that is trusted at once. A larger jump may come from a wrong clock. */
     public static final long MAX_LEAP_MILLIS = Duration.ofDays(1).toMillis();
 
     /**
-     * What holds after a report. One that is dated more than a day after the last is used, but advances the time only
-     * when the next one agrees: otherwise one wrong clock would make all later ones too old.
+     * Returns the client's location after a report. A report that is dated more than a day after the last one moves the
+     * client, but advances the time only when the next report confirms the date. Otherwise a single wrong date would
+     * make all later reports look outdated.
      *
-     * @param last null if the client has none
+     * @param last null if the client has no location yet
      */
     public static LastLocation after(@Nullable LastLocation last, ReportedLocation report, long now) {
         Location location = report.location();
         float accuracy = report.accuracy();
         OptionalLong dated = report.time();
         long time = dated.orElse(now);
-        // the clocks of two edges may differ
+        // Two undated reports are not compared, because edges with different clocks may have received them.
         if (last == null || (dated.isEmpty() && last.time == last.receivedAt)) {
             return time - now > MAX_LEAP_MILLIS
                     ? new LastLocation(location, accuracy, now, now, time)
                     : new LastLocation(location, accuracy, time, now, 0);
         }
-        // OwnTracks dates in whole seconds, so its report may seem older than one that was received just before
+        // OwnTracks dates in whole seconds, so its report can seem older than a report received just before it.
         if (time < (last.time == last.receivedAt ? last.time - last.time % 1_000 : last.time)) {
             return last;
         }
@@ -50,12 +50,12 @@ public record LastLocation(Location location, float accuracy, long time, long re
                 : new LastLocation(location, accuracy, last.time, now, time);
     }
 
-    /** One that the security file has pinned: it does not age. */
+    /** Creates a location that the security file has pinned. It never becomes too old. */
     public static LastLocation pinned(Location location) {
         return new LastLocation(location, 0, 0, Long.MAX_VALUE, 0);
     }
 
-    /** With the time that it was dated or received at; a pinned one holds at any time. */
+    /** Returns the location with its date, or else with the time of its receipt. A pinned location has no time. */
     public ReportedLocation reported() {
         return new ReportedLocation(
                 location,
@@ -65,7 +65,7 @@ public record LastLocation(Location location, float accuracy, long time, long re
                         : OptionalLong.of(unconfirmedTime == 0 ? time : unconfirmedTime));
     }
 
-    /** Whether it still counts under {@code edge.location-max-age}. */
+    /** Whether the location was received within {@code edge.location-max-age}. */
     public boolean isFresh(Optional<Duration> maxAge, long now) {
         return maxAge.isEmpty() || receivedAt >= now - maxAge.get().toMillis();
     }

@@ -1,4 +1,4 @@
-/** Where an edge's clients are. */
+/** The locations of an edge's clients. */
 @NullMarked
 package io.hereabouts.bridge.location;
 

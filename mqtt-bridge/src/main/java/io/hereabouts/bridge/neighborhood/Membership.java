@@ -7,9 +7,9 @@ public interface Membership {
 
     boolean contains(NeighborhoodId neighborhood, String entity);
 
-    /** How many there are. */
+    /** Returns the number of ids that {@link #of} gives for the neighborhood. */
     int count(NeighborhoodId neighborhood);
 
-    /** The entities, some perhaps twice. */
+    /** Returns the ids of the neighborhood's entities. During a partition expansion, an id can occur twice. */
     Iterable<String> of(NeighborhoodId neighborhood);
 }

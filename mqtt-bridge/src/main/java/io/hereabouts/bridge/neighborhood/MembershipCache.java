@@ -30,10 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members of some neighborhoods, read from the slices that resolvers write to the Kafka topic {@code filters}. It
- * reads the whole topic of every generation, again from its beginning for each new neighborhood, and keeps little of
- * it. An older slice never replaces a newer one (by ownership epoch, then version). Changed by the thread of its
- * reader; any thread may query it.
+ * The members of some neighborhoods, read from the slices that resolvers write to the Kafka topic {@code filters}. For
+ * each new neighborhood, the cache reads the topic of every generation again from its beginning. It keeps only the
+ * slices of the followed neighborhoods. An older slice never replaces a newer one (by ownership epoch, then version).
+ * Only the thread of the reader may change the cache; any thread may query it.
  */
 public final class MembershipCache implements Membership {
 
@@ -41,21 +41,21 @@ public final class MembershipCache implements Membership {
 
     private record Place(int generation, int partition) {}
 
-    private record Held(long epoch, long version, Set<String> ids) {
-        boolean isAfter(Held other) {
+    private record CachedSlice(long epoch, long version, Set<String> ids) {
+        boolean isAfter(CachedSlice other) {
             return epoch > other.epoch || (epoch == other.epoch && version > other.version);
         }
     }
 
     /**
-     * What a new slice has changed.
+     * The change that a new slice makes to a neighborhood.
      *
-     * @param entered entities that the neighborhood did not have, in any generation; none for its initial state
-     * @param left entities that it does not have any more, in any generation
+     * @param entered the entities that were members in no generation before; empty while the initial state is read
+     * @param left the entities that are now members in no generation
      */
     public record Change(NeighborhoodId neighborhood, Set<String> entered, Set<String> left) {}
 
-    private final Map<NeighborhoodId, Map<Place, Held>> slices = new ConcurrentHashMap<>();
+    private final Map<NeighborhoodId, Map<Place, CachedSlice>> slices = new ConcurrentHashMap<>();
 
     private final TopicReader reader;
     private final TopicCatalogue topics;
@@ -65,7 +65,7 @@ public final class MembershipCache implements Membership {
     /** The assigned partitions of {@code filters}, with their generations. */
     private final Map<TopicPartition, Integer> partitions = new HashMap<>();
 
-    /** For each neighborhood, where {@code filters} ended when it was added: earlier slices are its initial state. */
+    /** The end offsets of {@code filters} when each neighborhood was added. Earlier slices are its initial state. */
     private final Map<NeighborhoodId, Map<TopicPartition, Long>> addedAt = new HashMap<>();
 
     /**
@@ -81,12 +81,12 @@ public final class MembershipCache implements Membership {
         this.generations = generations;
     }
 
-    /** The neighborhoods that it follows. */
+    /** The neighborhoods that the cache follows. */
     public Set<NeighborhoodId> neighborhoods() {
         return Set.copyOf(addedAt.keySet());
     }
 
-    /** Follows these neighborhoods, and no others, in the present generations. To be called before each poll. */
+    /** Sets the neighborhoods to follow, and applies a change of the generations. Call it before each poll. */
     public void follow(Set<NeighborhoodId> wanted) {
         Map<TopicPartition, Integer> next = wanted.isEmpty() ? Map.of() : topics.filterPartitions(generations.get());
         boolean rewinds = !addedAt.keySet().containsAll(wanted);
@@ -106,7 +106,8 @@ public final class MembershipCache implements Membership {
         }
         addedAt.keySet().retainAll(wanted);
         slices.keySet().retainAll(wanted);
-        slices.values().forEach(held -> held.keySet().removeIf(place -> !partitions.containsValue(place.generation())));
+        slices.values()
+                .forEach(slice -> slice.keySet().removeIf(place -> !partitions.containsValue(place.generation())));
     }
 
     /**
@@ -125,7 +126,7 @@ public final class MembershipCache implements Membership {
                 return Optional.empty();
             }
             boolean initial = !reportsEntries || record.offset() < added.getOrDefault(partition, 0L);
-            return apply(neighborhood, new Place(generation, record.partition()), held(record))
+            return apply(neighborhood, new Place(generation, record.partition()), decode(record))
                     .map(change -> initial ? new Change(neighborhood, Set.of(), change.left()) : change);
         } catch (UndecodableException e) {
             LOG.warn("Skipping the slice at offset {} of {}: {}", record.offset(), partition, e.getMessage());
@@ -133,9 +134,9 @@ public final class MembershipCache implements Membership {
         }
     }
 
-    private Optional<Change> apply(NeighborhoodId neighborhood, Place place, Held next) {
-        Map<Place, Held> ofNeighborhood = slices.computeIfAbsent(neighborhood, n -> new ConcurrentHashMap<>());
-        Held before = ofNeighborhood.get(place);
+    private Optional<Change> apply(NeighborhoodId neighborhood, Place place, CachedSlice next) {
+        Map<Place, CachedSlice> ofNeighborhood = slices.computeIfAbsent(neighborhood, n -> new ConcurrentHashMap<>());
+        CachedSlice before = ofNeighborhood.get(place);
         if (before != null && before.isAfter(next)) {
             return Optional.empty();
         }
@@ -143,10 +144,10 @@ public final class MembershipCache implements Membership {
         ofNeighborhood.put(place, next);
         Set<String> entered = without(next.ids(), ids);
         Set<String> left = without(ids, next.ids());
-        ofNeighborhood.forEach((other, held) -> {
+        ofNeighborhood.forEach((other, slice) -> {
             if (other.generation() != place.generation()) {
-                entered.removeAll(held.ids());
-                left.removeAll(held.ids());
+                entered.removeAll(slice.ids());
+                left.removeAll(slice.ids());
             }
         });
         return entered.isEmpty() && left.isEmpty()
@@ -177,16 +178,16 @@ public final class MembershipCache implements Membership {
     }
 
     private boolean contains(Generation generation, NeighborhoodId neighborhood, String entity, byte[] key) {
-        Map<Place, Held> ofNeighborhood = slices.getOrDefault(neighborhood, Map.of());
-        Held held = ofNeighborhood.get(
+        Map<Place, CachedSlice> ofNeighborhood = slices.getOrDefault(neighborhood, Map.of());
+        CachedSlice slice = ofNeighborhood.get(
                 new Place(generation.number(), Partitions.partitionOf(key, generation.partitions())));
-        return held != null && held.ids().contains(entity);
+        return slice != null && slice.ids().contains(entity);
     }
 
     @Override
     public int count(NeighborhoodId neighborhood) {
         return slices.getOrDefault(neighborhood, new HashMap<>()).values().stream()
-                .mapToInt(held -> held.ids().size())
+                .mapToInt(slice -> slice.ids().size())
                 .sum();
     }
 
@@ -194,14 +195,14 @@ public final class MembershipCache implements Membership {
     @Override
     public List<String> of(NeighborhoodId neighborhood) {
         List<String> all = new ArrayList<>();
-        slices.getOrDefault(neighborhood, new HashMap<>()).values().forEach(held -> all.addAll(held.ids()));
+        slices.getOrDefault(neighborhood, new HashMap<>()).values().forEach(slice -> all.addAll(slice.ids()));
         return all;
     }
 
-    private static Held held(ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
+    private static CachedSlice decode(ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
         if (record.value() == null) {
-            // a removal that says nothing of its age, by hand perhaps, is older than everything
-            return new Held(
+            // A tombstone without epoch and version, for example one written by hand, counts as older than any slice.
+            return new CachedSlice(
                     EpochVersionHeaders.epoch(record.headers()).orElse(Long.MIN_VALUE),
                     EpochVersionHeaders.version(record.headers()).orElse(Long.MIN_VALUE),
                     Set.of());
@@ -212,6 +213,6 @@ public final class MembershipCache implements Membership {
         packed.duplicate().get(bytes);
         Set<String> ids = new HashSet<>();
         SliceIds.decode(bytes, slice.getCount(), id -> ids.add(new String(id, StandardCharsets.UTF_8)));
-        return new Held(slice.getOwnerEpoch(), slice.getVersion(), ids);
+        return new CachedSlice(slice.getOwnerEpoch(), slice.getVersion(), ids);
     }
 }

@@ -13,12 +13,11 @@ import java.util.List;
 /**
  * The status of a neighborhood, as it is sent to clients.
  *
- * @param neighborhood whose status it is
- * @param entities in its spatial filter
- * @param worldVersion the version of the world that its spatial filter was made from
- * @param missing references that the world does not have any more
- * @param reason why it could not be resolved again; empty if it was
- * @param warning about categories that no entity has; empty if there are none
+ * @param entities the number of entities in the neighborhood
+ * @param worldVersion the world version in which the neighborhood was resolved
+ * @param missing the references that have been deleted from the world
+ * @param reason why the last attempt to resolve the neighborhood failed; empty if it succeeded
+ * @param warning names the categories that no entity has; empty if there are none
  */
 @JsonPropertyOrder({"neighborhood", "state", "entities", "worldVersion", "missing", "reason", "warning"})
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -44,7 +43,7 @@ record Status(
         return missing.isEmpty() ? "resolved" : "incomplete";
     }
 
-    /** As clients get it: UTF-8. */
+    /** Encodes the whole status as JSON in UTF-8. */
     byte[] json() {
         try {
             return JSON.writeValueAsBytes(this);
@@ -53,7 +52,7 @@ record Status(
         }
     }
 
-    /** Only {@code neighborhood} and {@code state}, as JSON in UTF-8. */
+    /** Encodes only {@code neighborhood} and {@code state}, as JSON in UTF-8. */
     byte[] stateJson() {
         return JSON.createObjectNode()
                 .put("neighborhood", neighborhood.value())

@@ -16,15 +16,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What this edge knows of the neighborhoods that it holds, and which clients subscribe to their status. A client
- * subscribes to {@code $hereabouts/neighborhoods/<neighborhood-id>}, or with wildcards, and receives the status of its
- * own neighborhoods: at once, and whenever it changes. Owned by one thread.
+ * Keeps the status of each neighborhood of this edge, and decides which clients are sent it. A client subscribes to
+ * {@code $hereabouts/neighborhoods/<neighborhood-id>}, or with wildcards, and receives the status of its own
+ * neighborhoods: at once, and whenever it changes. Confined to the edge loop.
  */
 final class StatusBoard {
 
     /** Sends statuses to clients. */
     public interface Output {
-        /** @param neighborhoodId as the client named it */
+        /** @param neighborhoodId the client's name for the neighborhood */
         void send(String client, String topic, String neighborhoodId, byte[] json);
     }
 
@@ -33,17 +33,17 @@ final class StatusBoard {
     private final Output output;
     private final Map<NeighborhoodId, Status> known = new HashMap<>();
 
-    /**
-     * @param subscriptions that are served
-     * @param mayInspect whether a client gets the whole status of a neighborhood, or only its state
-     */
+    /** @param mayInspect whether a client gets the whole status of a neighborhood, or only its state */
     StatusBoard(SubscriptionTable subscriptions, BiPredicate<String, NeighborhoodId> mayInspect, Output output) {
         this.mayInspect = mayInspect;
         this.subscriptions = subscriptions;
         this.output = output;
     }
 
-    /** The resolver has answered a request for the neighborhood. That says nothing about references that are gone. */
+    /**
+     * Records the status from a resolver's answer. An answer does not list missing references, so it replaces only the
+     * status of an older world version.
+     */
     public void resolved(Status status) {
         known.merge(
                 status.neighborhood(),
@@ -51,14 +51,15 @@ final class StatusBoard {
                 (before, now) -> before.worldVersion() < now.worldVersion() ? now : before);
     }
 
-    /** The resolver reports the status of the neighborhood without having been asked. */
+    /** Records a status that the resolver has sent after a change of the world, and notifies the subscribers. */
     public void changed(Status status) {
         Status before = known.put(status.neighborhood(), status);
         if (!status.equals(before)) {
             Set<Name> sent = new HashSet<>();
             boolean hasNewState = before == null || !before.getState().equals(status.getState());
             subscriptions.forEachOf(status.neighborhood(), subscription -> {
-                // even a status without a count would reveal that an entity has entered or left
+                // A client that may not inspect the neighborhood is notified only of a new state. Even a status without
+                // a count would reveal that an entity has entered or left.
                 if ((hasNewState || mayInspect.test(subscription.client(), status.neighborhood()))
                         && sent.add(Name.of(subscription))) {
                     send(subscription);
@@ -72,7 +73,7 @@ final class StatusBoard {
         return Optional.ofNullable(known.get(neighborhood));
     }
 
-    /** The subscriptions of one SUBSCRIBE are served from now on: to neighborhoods, or to status topics. */
+    /** Sends the initial statuses after a SUBSCRIBE, which may have added neighborhoods or status topic filters. */
     public void subscribed(Subscription... subscribed) {
         Set<Name> sent = new HashSet<>();
         for (Subscription subscription : subscribed) {
@@ -109,7 +110,7 @@ final class StatusBoard {
                 && SystemTopics.isStatus(subscription.topicFilter().value());
     }
 
-    /** Forgets all other neighborhoods. */
+    /** Discards the statuses of all neighborhoods except the given ones. */
     public void retain(Set<NeighborhoodId> held) {
         known.keySet().retainAll(held);
     }

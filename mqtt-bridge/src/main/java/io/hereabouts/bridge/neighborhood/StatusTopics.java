@@ -20,8 +20,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the status of neighborhoods to the clients that subscribe below {@code $hereabouts/neighborhoods/}. Owned
- * by the edge's thread.
+ * Publishes the status of neighborhoods to the clients that subscribe below {@code $hereabouts/neighborhoods/}.
+ * Confined to the edge loop.
  */
 public final class StatusTopics implements SessionListener, SubscriptionListener {
 
@@ -84,7 +84,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
                         null));
     }
 
-    /** Records the status in a resolver's answer. To be called while the request is still open. */
+    /** Records the status from a resolver's answer. Call it before the answer closes the request. */
     public void resolved(Resolved answer) {
         NeighborhoodId neighborhood = subscriptions.requested(answer.getRequestId());
         if (neighborhood != null && answer.getReasonCode() == ReasonCode.SUCCESS.code()) {

@@ -1,4 +1,4 @@
-/** What the edge knows of neighborhoods: their status and their members. */
+/** The status and the members of the neighborhoods that an edge uses. */
 @NullMarked
 package io.hereabouts.bridge.neighborhood;
 

@@ -6,12 +6,11 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Limits the bytes on their way to Kafka: what exceeds the limit fails. Thread-safe. */
+/** Limits the bytes that are in flight to Kafka. A write that would exceed the limit fails. Thread-safe. */
 final class BufferLimit {
 
     private final SharedBudget inFlight;
 
-    /** @param bytes that may be in flight at a time */
     BufferLimit(long bytes) {
         this.inFlight = new SharedBudget(bytes);
     }

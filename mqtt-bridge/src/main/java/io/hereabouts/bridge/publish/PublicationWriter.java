@@ -20,9 +20,9 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes publications to Kafka, to one generation at a time. Those of one entity are written in the order in which they
- * are submitted. Nobody waits for publications of QoS 0, so those in flight are bounded in bytes. Thread-safe; never
- * blocks.
+ * Writes publications to the current generation of the Kafka topic {@code publications}. Publications with the same key
+ * and QoS are written in the order of their submission. A publisher does not wait at QoS 0, so the bytes in flight at
+ * that QoS are limited. Thread-safe; writing never blocks.
  */
 public final class PublicationWriter implements Publishing.Sink {
 
@@ -38,7 +38,7 @@ public final class PublicationWriter implements Publishing.Sink {
 
     private volatile Target target;
 
-    /** Publications of a generation, and how many are in flight to it. */
+    /** The Kafka topic of one generation, and the number of writes that are in flight to it. */
     private static final class Target {
         final String topic;
         final Generation generation;
@@ -58,7 +58,7 @@ public final class PublicationWriter implements Publishing.Sink {
         }
     }
 
-    /** Writes to this generation for now. */
+    /** @param topics the generation to write to until {@link #switchTo} is called */
     public PublicationWriter(EdgeProducers producers, TopicCatalogue topics, long qos0Bytes) {
         this.producer = producers.publications();
         this.qos2Producer = producers.qos2();
@@ -78,9 +78,9 @@ public final class PublicationWriter implements Publishing.Sink {
     }
 
     /**
-     * From now on publications go to another generation. For one thread.
+     * Sends all further publications to another generation. Only one thread may call this method.
      *
-     * @return done when Kafka has acknowledged or refused all that was submitted before
+     * @return completes when Kafka has acknowledged or refused all writes to the previous generation
      */
     public CompletableFuture<Void> switchTo(TopicCatalogue topics) {
         Target before = target;
@@ -106,17 +106,17 @@ public final class PublicationWriter implements Publishing.Sink {
         }
     }
 
-    /** Waits until one more Kafka topic can be written to; false if it cannot yet. For a thread that can wait. */
+    /** Blocks until both producers have the metadata of a Kafka topic. Returns false if it is not available yet. */
     public boolean fetchMetadata(String topic) throws InterruptedException {
         return producer.fetchMetadata(topic) && qos2Producer.fetchMetadata(topic);
     }
 
-    /** Another record that has to be in Kafka before the write is complete; written once the publication is there. */
+    /** Writes a second record after Kafka has stored a publication. The write is complete when both are stored. */
     public interface Callback {
         /**
-         * @param sender the producer of the publication, in whose callback this is called
-         * @param at where the publication is
-         * @param done to be completed
+         * @param sender the producer of the publication; this method runs in its callback
+         * @param at the position of the stored publication
+         * @param done must be completed when the second record is stored or has failed
          */
         void stored(EdgeProducer sender, SourcePosition at, CompletableFuture<Void> done);
     }

@@ -69,7 +69,7 @@ public final class PublishRules {
         return new RefusedException(reason, "user property '" + property + "': " + problem);
     }
 
-    /** Refuses a message whose topic name begins with {@code $}, or whose topic names are no valid {@link TopicName}s. */
+    /** Refuses a message whose topic name begins with {@code $}, or whose topic name or Response Topic is invalid. */
     public static void checkTopicNames(String topic, @Nullable String responseTopic) throws RefusedException {
         if (topic.startsWith("$")) {
             throw new RefusedException(Reason.DOLLAR_TOPIC, "nobody may publish to topics that begin with '$'");

@@ -17,15 +17,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides on what clients publish, and writes it to Kafka. Thread-safe; only the constructor blocks. */
+/** Checks the messages that clients publish, and writes them to Kafka. Thread-safe; only the constructor blocks. */
 public final class Publishing {
 
     /** Writes publications without RETAIN: to Kafka, or to the journal of a field edge. */
     public interface Sink {
-        /** As {@link Publishing#write}. */
+        /** See {@link Publishing#write}. */
         CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
 
-        /** Why it has no space for any publication now; empty if it has. */
+        /** Returns the reason why the sink cannot take any publication now; empty if the sink has space. */
         default Optional<String> full() {
             return Optional.empty();
         }
@@ -39,14 +39,14 @@ public final class Publishing {
         /** By how many bytes the user's retained memory would grow with a record of this length; may be negative. */
         long growth(@Nullable String user, RetainedKey key, int bytes);
 
-        /** As {@link Publishing#write}. */
+        /** See {@link Publishing#write}. */
         CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
     }
 
-    /** As much as the producer buffers. */
+    /** The limit on QoS 2 publications that wait for Kafka. It equals the default size of the producer's buffer. */
     private static final long MAX_QOS_2_BYTES = 32L << 20;
 
-    /** What the objects of a waiting publication take besides its bytes. */
+    /** The estimated memory of a waiting publication, in addition to its encoded size. */
     private static final int WAITING_BYTES = 512;
 
     private final EdgeRuntime runtime;
@@ -80,7 +80,7 @@ public final class Publishing {
         return points;
     }
 
-    /** Where publications about an entity are that have no location of their own. */
+    /** The locations of fixed entities, which are given to publications without a location of their own. */
     public EntityPoints points() {
         return points;
     }
@@ -180,7 +180,7 @@ public final class Publishing {
                 : writer.write(user, qos, key, publication);
     }
 
-    /** As {@link #write}, for a PUBLISH of QoS 2, which its session has to store first. */
+    /** Writes a PUBLISH of QoS 2 like {@link #write}, after its session has stored the packet id. */
     public CompletableFuture<Void> writeOnce(
             @Nullable String user, ReceivedPublishes session, int packetId, String key, Publication publication) {
         Supplier<CompletableFuture<Void>> write = () -> session.accept(

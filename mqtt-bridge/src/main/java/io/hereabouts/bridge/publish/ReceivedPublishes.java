@@ -27,7 +27,7 @@ public final class ReceivedPublishes {
     private static final class Entry {
         final String publicationId;
 
-        /** Null if no write is known of. */
+        /** The result of writing the publication; null if it is unknown whether an earlier edge process wrote it. */
         @Nullable
         CompletableFuture<Void> written;
 
@@ -49,8 +49,8 @@ public final class ReceivedPublishes {
     private int writing;
 
     /**
-     * @param stored what {@link #toList} gave
-     * @param whenStored runs tasks in order, each when Kafka has the session as it was when the task was given
+     * @param stored the result of {@link #toList} when the session was last stored
+     * @param whenStored runs tasks in order, each after Kafka has stored the session's state as of its submission
      */
     public ReceivedPublishes(List<ReceivedPublish> stored, Executor whenStored) {
         this.whenStored = whenStored;
@@ -63,7 +63,7 @@ public final class ReceivedPublishes {
         persistent = is;
     }
 
-    /** What the PUBREC of a PUBLISH waits for if that is a duplicate; empty if it is to be accepted. */
+    /** If the packet id is a duplicate, returns the original write, for which the PUBREC must wait; otherwise empty. */
     public synchronized Optional<CompletableFuture<Void>> duplicate(int packetId) {
         return Optional.ofNullable(byPacketId.get(packetId))
                 .map(entry -> entry.written)
@@ -71,10 +71,10 @@ public final class ReceivedPublishes {
     }
 
     /**
-     * Writes a PUBLISH to Kafka; completes when Kafka has it.
+     * Writes a PUBLISH to Kafka. The result completes when Kafka has stored it.
      *
-     * @param freshId its {@code publication-id}, unless it had one before
-     * @param write is given the id
+     * @param freshId the {@code publication-id} to use, unless an earlier attempt has already assigned one
+     * @param write writes the publication with the given {@code publication-id}
      */
     public synchronized CompletableFuture<Void> accept(
             int packetId, String freshId, Function<String, CompletableFuture<Void>> write) {
@@ -114,7 +114,7 @@ public final class ReceivedPublishes {
     public synchronized CompletableFuture<Void> release(int packetId) {
         Entry entry = byPacketId.remove(packetId);
         if (entry == null) {
-            // it may be a PUBREL that is sent again
+            // This may be a duplicate PUBREL, whose PUBCOMP must also wait until the release is stored.
             return lastRelease;
         }
         if (!persistent) {
@@ -134,7 +134,7 @@ public final class ReceivedPublishes {
         }
     }
 
-    /** The session is stored for the last time: nothing more is written or released. */
+    /** Cancels all further writes and releases, because this edge is storing the session for the last time. */
     public synchronized void freeze() {
         frozen = true;
     }
@@ -144,7 +144,7 @@ public final class ReceivedPublishes {
         return writing == 0;
     }
 
-    /** What is to be stored. */
+    /** Returns the state to store with the session. */
     public synchronized List<ReceivedPublish> toList() {
         List<ReceivedPublish> stored = new ArrayList<>();
         byPacketId.forEach(

@@ -1,4 +1,4 @@
-/** Which publications are accepted, and how they are written to Kafka. */
+/** Checks the messages that clients publish, and writes them to Kafka. */
 @NullMarked
 package io.hereabouts.bridge.publish;
 

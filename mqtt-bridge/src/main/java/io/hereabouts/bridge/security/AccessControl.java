@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides who may connect, and what they may do then, by the security file. The file is checked for changes at
- * intervals; while a new one is invalid, the old rules stay in force. Thread-safe.
+ * Authenticates clients and gives them their ACLs, according to the security file. The file is reloaded periodically.
+ * While a changed file is invalid, the previous rules stay in force. Thread-safe.
  */
 public final class AccessControl implements AutoCloseable {
 
@@ -53,7 +53,7 @@ public final class AccessControl implements AutoCloseable {
         var format = new SecurityFile(descriptors, new TokenFile(directory == null ? Path.of("/") : directory, clock));
         this.file = new WatchedFile<>("security.file", settings.file(), settings.reload(), format, counter);
         file.onChange(this::notifyListeners);
-        // before the wills of restored sessions are authorized
+        // The keys must be known before the wills of restored sessions are authorized.
         checkTokenKeys();
         long millis = settings.reload().toMillis();
         var unused = timer.scheduleWithFixedDelay(this::checkTokenKeys, millis, millis, TimeUnit.MILLISECONDS);
@@ -72,7 +72,7 @@ public final class AccessControl implements AutoCloseable {
                 notifyListeners();
             }
         } catch (RuntimeException e) {
-            // the timer would not run this again
+            // An exception that escaped would cancel the periodic check.
             LOG.error("Failed to check the keys of jwks-url", e);
         }
     }
@@ -84,8 +84,8 @@ public final class AccessControl implements AutoCloseable {
     /**
      * Reads the security file, and begins to check it for changes.
      *
-     * @param counter called when a changed file was applied or refused
-     * @throws IllegalStateException with everything that is wrong with it
+     * @param counter receives the outcome of each reload: {@code applied} or {@code refused}
+     * @throws IllegalStateException if the file is invalid; the message lists all problems
      */
     public static AccessControl open(
             SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<String> counter) {
@@ -97,7 +97,7 @@ public final class AccessControl implements AutoCloseable {
         return settings.userFromCertificate();
     }
 
-    /** Whether too many wrong credentials have come from this address for more to be checked now. */
+    /** Whether logins from this IP address are refused at present, because too many of them have failed. */
     public boolean isRateLimited(String address) {
         return failures.isLimited(address, clock.millis());
     }
@@ -105,8 +105,8 @@ public final class AccessControl implements AutoCloseable {
     /**
      * Checks credentials on another thread.
      *
-     * @param address where they come from
-     * @return false if too many are being checked; {@code callback} is not called then
+     * @param address the client's IP address
+     * @return false if too many checks are pending; {@code callback} is not called then
      */
     public boolean check(Credentials credentials, String address, Consumer<AuthenticationResult> callback) {
         return executor.submit(address, () -> {
@@ -188,7 +188,7 @@ public final class AccessControl implements AutoCloseable {
         return file.content().sameUser();
     }
 
-    /** The neighborhoods whose entities the file lets somebody publish about. */
+    /** The neighborhoods that are named in grants to publish. */
     public Set<NeighborhoodDescriptor> authorizedNeighborhoods() {
         return file.content().neighborhoods();
     }
@@ -203,7 +203,7 @@ public final class AccessControl implements AutoCloseable {
         listeners.add(listener);
     }
 
-    /** Runs a task once, at this time. */
+    /** Schedules a task for the given time. The task runs at once if that time has passed. */
     public ScheduledFuture<?> at(Instant when, Runnable task) {
         long millis = Math.max(0, Duration.between(clock.instant(), when).toMillis());
         return timer.schedule(task, millis, TimeUnit.MILLISECONDS);

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The ACL of one client: whatever one of its grants covers, and nothing else. Immutable; equal if the grants are equal.
+ * The access control list of one client. An action is allowed only if one of the grants covers it. Immutable; two ACLs
+ * are equal if their grants are equal.
  */
 public final class Acl {
 
@@ -25,13 +26,16 @@ public final class Acl {
         }
     }
 
-    /** @param geofences whether its subscriptions may have one: a small one reveals where a publisher is */
+    /** @param geofences whether subscriptions may have a geofence; a small geofence reveals where a publisher is */
     record Subscribe(List<TopicFilter> topics, SubscribeScope within, boolean geofences) {
         Subscribe {
             topics = List.copyOf(topics);
         }
 
-        /** A moving stage reveals as much as a geofence, unless the grant prescribes it. */
+        /**
+         * Whether the neighborhood has a moving stage that the client has chosen, and that this grant does not name.
+         * Such a stage reveals as much as a geofence.
+         */
         private boolean isOwnMovingStage(Optional<NeighborhoodDescriptor> requested) {
             return requested.flatMap(NeighborhoodDescriptor::movingStage).isPresent()
                     && !(within instanceof SubscribeScope.Some some
@@ -66,7 +70,7 @@ public final class Acl {
      * Whether the client may publish.
      *
      * @param topic a valid topic name, as subscribers will see it
-     * @param entity that the publication is about
+     * @param entity the entity that the publication is about, if any
      */
     public boolean mayPublish(String topic, Optional<EntityId> entity, EntityLookup lookup) {
         for (Publish grant : publishing) {
@@ -81,9 +85,9 @@ public final class Acl {
     /**
      * Whether the client may subscribe.
      *
-     * @param topicFilter without {@code $share/group/}
+     * @param topicFilter the topic filter without {@code $share/group/}
      * @param neighborhood empty for a plain subscription
-     * @param geofence whether it has one
+     * @param geofence whether the subscription has a geofence
      */
     public boolean maySubscribe(
             TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence) {
@@ -120,10 +124,10 @@ public final class Acl {
     }
 
     /**
-     * Identifies a user with this ACL, also in later runs of the edge: SHA-256 in hex digits. It does not depend on the
-     * order of grants in the security file or on the names of roles.
+     * Returns a SHA-256 digest of the user and this ACL, in hex digits. The digest is stable across restarts, and does
+     * not depend on the order of grants in the security file or on the names of roles.
      *
-     * @param user empty for an anonymous one
+     * @param user empty for an anonymous client
      */
     public String digest(Optional<String> user) {
         String text = Canonical.text(
@@ -144,7 +148,7 @@ public final class Acl {
         return relays;
     }
 
-    /** Where the security file says that the client is; it may not report a location then. */
+    /** The location at which the security file pins the client. A pinned client may not report a location. */
     public Optional<Location> pinned() {
         return pinned;
     }

@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An admitted client: who it is, and how it has proved that.
+ * The identity of an authenticated client, and how the client has proved it.
  *
- * @param roles those from its token; the roles of clients without a token are in the security file
- * @param expires when its token expires and it is disconnected
+ * @param roles the roles in the client's token; the roles of a client without a token are in the security file
+ * @param expires when the token expires, and the client is disconnected
  */
 public record Admission(Identity identity, Proof proof, Set<String> roles, Optional<Instant> expires) {
 
-    /** What the client has shown. */
+    /** The kind of credentials that the client has presented. */
     sealed interface Proof permits ByPassword, ByCertificate, ByToken, Anonymous {}
 
     /** @param fingerprint see {@link PasswordHash#fingerprint} */

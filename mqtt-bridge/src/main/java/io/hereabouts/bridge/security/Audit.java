@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Audit {
 
-    /** Where the lines go. */
+    /** The name of the audit logger. */
     public static final String LOGGER = "hereabouts.audit";
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
@@ -28,14 +28,14 @@ public final class Audit {
     }
 
     /**
-     * Logs that a client was denied something.
+     * Logs a denied request.
      *
-     * @param packet what was denied, such as {@code publish}
-     * @param reason tag of the counter
-     * @param detail what exactly, as far as it helps an operator
+     * @param packet the kind of request, such as {@code publish}
+     * @param reason the value of the tag {@code reason} in the counter of refusals
+     * @param detail an explanation for the operator
      */
     public void denied(String packet, String client, String user, String address, String reason, String detail) {
-        long omitted = mayWrite();
+        long omitted = claimLine();
         if (omitted < 0) {
             return;
         }
@@ -52,8 +52,8 @@ public final class Audit {
                 quoted(detail));
     }
 
-    /** How many lines were suppressed before this one; -1 if this one has to be suppressed. */
-    private synchronized long mayWrite() {
+    /** Returns the number of lines suppressed since the last logged line, or -1 if this line must be suppressed. */
+    private synchronized long claimLine() {
         long now = clock.millis() / 1_000;
         if (now != second) {
             second = now;
@@ -69,7 +69,7 @@ public final class Audit {
         return before;
     }
 
-    /** Text that a client has chosen, made safe for a line of the log. */
+    /** Quotes, escapes and shortens text from a client, so that the text cannot forge a line in the log. */
     public static String quoted(String text) {
         StringBuilder quoted = new StringBuilder("\"");
         text.chars().limit(MAX_CHARACTERS).forEach(c -> {

@@ -18,7 +18,7 @@ final class Authentication {
 
     private Authentication() {}
 
-    /** Checks credentials. This is slow on purpose: call it on a thread that holds up nobody else. */
+    /** Checks credentials. Hashing a password is slow on purpose, so do not call this method on an event loop. */
     static AuthenticationResult check(Policy policy, Credentials credentials) {
         if (credentials.certificate().isPresent()) {
             return byCertificate(policy, credentials, credentials.certificate().get());
@@ -40,7 +40,7 @@ final class Authentication {
         return roles(policy, admission).filter(policy::hasAny).map(roles -> policy.acl(admission.identity(), roles));
     }
 
-    /** The roles that this policy gives to somebody who was admitted earlier. */
+    /** The roles that the policy now gives to a client that was admitted earlier. */
     static List<Role> definedRoles(Policy policy, Admission admission) {
         return roles(policy, admission).orElse(Set.of()).stream()
                 .flatMap(name -> Stream.ofNullable(policy.roles().get(name)))

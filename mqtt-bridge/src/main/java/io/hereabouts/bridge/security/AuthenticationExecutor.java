@@ -11,13 +11,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the checks of credentials, which are slow on purpose. There are few threads and a bounded queue in which one
- * address may have a few slots only: whoever floods the edge with CONNECTs finds it busy, and the others do not.
- * Thread-safe.
+ * Runs the checks of credentials on a small thread pool, because hashing a password is slow. Each IP address may use
+ * only a small part of the queue, so a flood of CONNECTs from one address does not lock out other clients. Thread-safe.
  */
 final class AuthenticationExecutor implements AutoCloseable {
 
-    /** Checks of one address that may run or wait at a time. */
+    /** The number of checks from one IP address that may run or wait at the same time. */
     static final int MAX_PER_ADDRESS = 32;
 
     private static final int QUEUE_CAPACITY = 512;
@@ -32,8 +31,8 @@ final class AuthenticationExecutor implements AutoCloseable {
     }
 
     /**
-     * After a rush of clients the queue is longer than they wait. In FIFO order, each would be checked too late, and
-     * nobody admitted.
+     * Creates a LIFO queue. When many clients connect at once, the queue can take longer than their timeout. In FIFO
+     * order every check would then finish too late, and no client would be admitted.
      */
     private static BlockingQueue<Runnable> newestFirst() {
         return new LinkedBlockingDeque<>(QUEUE_CAPACITY) {
@@ -44,9 +43,9 @@ final class AuthenticationExecutor implements AutoCloseable {
         };
     }
 
-    /** Runs a check on another thread; false if the queue is full. */
+    /** Runs a check on another thread. Returns false if the queue, or the address's share of it, is full. */
     boolean submit(String address, Runnable check) {
-        if (!enter(address)) {
+        if (!tryAcquireSlot(address)) {
             return false;
         }
         try {
@@ -54,17 +53,17 @@ final class AuthenticationExecutor implements AutoCloseable {
                 try {
                     check.run();
                 } finally {
-                    leave(address);
+                    releaseSlot(address);
                 }
             });
             return true;
         } catch (RejectedExecutionException e) {
-            leave(address);
+            releaseSlot(address);
             return false;
         }
     }
 
-    private boolean enter(String address) {
+    private boolean tryAcquireSlot(String address) {
         synchronized (inFlight) {
             int now = inFlight.getOrDefault(address, 0);
             if (now >= MAX_PER_ADDRESS) {
@@ -75,7 +74,7 @@ final class AuthenticationExecutor implements AutoCloseable {
         }
     }
 
-    private void leave(String address) {
+    private void releaseSlot(String address) {
         synchronized (inFlight) {
             inFlight.computeIfPresent(address, (a, now) -> now == 1 ? null : now - 1);
         }

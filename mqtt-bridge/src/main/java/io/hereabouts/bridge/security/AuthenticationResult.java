@@ -9,12 +9,12 @@ public sealed interface AuthenticationResult permits AuthenticationResult.Admitt
     record Admitted(Admission admission, Acl acl) implements AuthenticationResult {}
 
     /**
-     * It may not.
+     * The client is refused.
      *
-     * @param reason tag of the counter
-     * @param code of the CONNACK
-     * @param text for the client: it does not say whether there is such a user
-     * @param detail for the operator
+     * @param reason the value of the tag {@code reason} in the counter of refusals
+     * @param code the reason code of the CONNACK
+     * @param text the reason string for the client, which does not reveal whether the user exists
+     * @param detail the explanation for the audit log
      */
     record Denied(String reason, ReasonCode code, String text, String detail) implements AuthenticationResult {}
 }

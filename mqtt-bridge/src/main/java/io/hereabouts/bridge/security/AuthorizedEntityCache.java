@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What authorization needs to know of entities: which exist, their categories, and the members of the neighborhoods
- * that the security file names. Each is read only once a setting or the file needs it, because a large world takes much
- * memory. The members have a reader of their own, so that new subscriptions never delay a revocation. Thread-safe.
+ * Caches the data about entities that authorization needs: their ids, their categories, and the members of the
+ * neighborhoods that the security file names. A large world takes much memory, so each kind of data is loaded only when
+ * a setting or a grant needs it. The members have their own Kafka consumer, so that new subscriptions never delay a
+ * revocation. Thread-safe.
  */
 final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
 
@@ -34,7 +35,7 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
     private final Supplier<Generations> generations;
     private final Set<TopicFollower> followers = new HashSet<>();
 
-    /** Loads entities for a changed security file: that may take long, and the file may change again meanwhile. */
+    /** Loads entities after a change of the security file. Loading can be slow, and must not delay the next reload. */
     private final ScheduledExecutorService loader =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-access-entities"));
 

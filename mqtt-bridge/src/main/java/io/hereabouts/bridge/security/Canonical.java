@@ -4,14 +4,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds texts that are equal exactly if their parts are: the parts are sorted, without duplicates, each with its
- * length before it. The text is the same on every JVM. Stateless.
+ * Builds a canonical text from a set of parts, as the input of a digest. The parts are sorted, deduplicated and
+ * prefixed with their lengths, so two texts are equal exactly if their sets are equal. Stateless.
  */
 final class Canonical {
 
     private Canonical() {}
 
-    /** @param parts their order does not matter */
     static String text(String kind, Stream<String> parts) {
         return parts.distinct()
                 .sorted()

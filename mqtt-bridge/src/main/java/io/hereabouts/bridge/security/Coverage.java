@@ -7,7 +7,7 @@ final class Coverage {
 
     private Coverage() {}
 
-    /** True if {@code granted} surely matches whatever {@code requested} matches. */
+    /** Whether {@code granted} is certain to match every topic name that {@code requested} matches. */
     static boolean covers(TopicFilter granted, TopicFilter requested) {
         String[] want = requested.value().split("/", -1);
         String[] have = granted.value().split("/", -1);
@@ -18,7 +18,7 @@ final class Coverage {
             if (have[i].equals("#")) {
                 return true;
             }
-            // "a/#" asks for "a" as well, so it is not within "a/+"
+            // The filter "a/#" also matches "a" and "a/b/c", so "a/+" does not cover it.
             if (i >= want.length || want[i].equals("#")) {
                 return false;
             }

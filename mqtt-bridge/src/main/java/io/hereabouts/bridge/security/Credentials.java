@@ -6,7 +6,7 @@ import java.util.Optional;
  * The credentials in a CONNECT.
  *
  * @param certificate the common name of the client certificate, if that counts as a user name
- * @param password or token
+ * @param password the password or a JSON Web Token
  */
 public record Credentials(
         String client, Optional<String> certificate, Optional<String> user, Optional<byte[]> password) {

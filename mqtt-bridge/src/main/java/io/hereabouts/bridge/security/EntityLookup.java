@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** What an edge knows of entities. It answers "no" or "none" for what it has not read yet. Thread-safe. */
+/** Looks up entities for authorization. An entity that has not been read yet counts as unknown. Thread-safe. */
 interface EntityLookup {
 
     /** Whether the world has the entity. */
@@ -15,13 +15,13 @@ interface EntityLookup {
         return false;
     }
 
-    /** Begins to read what is needed: the categories of entities as soon as they are. */
+    /** Starts loading entities. Their categories are loaded as soon as {@code needsCategories} returns true. */
     default void load(BooleanSupplier needsCategories) {}
 
     /** Follows the members of these neighborhoods from now on. */
     default void follow(Set<NeighborhoodId> neighborhoods) {}
 
-    /** The categories of an entity; none if the world does not have it. */
+    /** Returns the categories of an entity; an empty list if the entity is unknown. */
     List<Category> categories(EntityId entity);
 
     /** Whether the entity is in the neighborhood, as far as the edge has read. */

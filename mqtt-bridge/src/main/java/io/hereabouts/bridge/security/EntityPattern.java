@@ -4,10 +4,10 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Template;
 
 /**
- * Ids of entities: one, or all that begin alike. Immutable.
+ * Matches one entity id, or all entity ids with a common prefix. Immutable.
  *
- * @param text the id, or its beginning
- * @param prefix whether more may follow
+ * @param text the id or the prefix
+ * @param prefix whether {@code text} is a prefix
  */
 record EntityPattern(String text, boolean prefix) {
 
@@ -16,12 +16,12 @@ record EntityPattern(String text, boolean prefix) {
     }
 
     /**
-     * A pattern as it is written: an id, or the beginning of one and {@code *}. The value of a variable is never a
-     * wildcard.
+     * A pattern as the security file has it, before its variables are filled in: an id, or a prefix followed by {@code
+     * *}. A {@code *} in the value of a variable is no wildcard.
      */
     record Form(Template template, boolean prefix) {
 
-        /** @throws IllegalArgumentException saying what is wrong */
+        /** @throws IllegalArgumentException if the pattern is invalid */
         static Form parse(String written) {
             boolean prefix = written.endsWith("*");
             String text = prefix ? written.substring(0, written.length() - 1) : written;

@@ -16,13 +16,13 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ids of the world's entities, followed in the Kafka topic of entities. Safe for any thread to ask. */
+/** Follows the Kafka topic {@code entities}, and keeps the entity ids in memory. Any thread may query it. */
 final class EntityReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntityReader.class);
 
     private final boolean withCategories;
-    /** Categories by id; none if they are not wanted. */
+    /** The categories of each entity, by id. The lists are empty unless {@link #withCategories} is set. */
     private final Map<String, List<Category>> entities = new ConcurrentHashMap<>();
     /** Entities with the same categories share one list. */
     private final Map<List<String>, List<Category>> shared = new HashMap<>();
@@ -35,10 +35,10 @@ final class EntityReader {
     }
 
     /**
-     * Reads the topic to its end.
+     * Reads the Kafka topic to its end, which blocks.
      *
-     * @param reader closed with the {@link #follower}, or if this fails
-     * @param withCategories whether to keep their categories, too
+     * @param reader is closed together with the {@link #follower}, or when loading fails
+     * @param withCategories whether to keep the categories of the entities too
      */
     static EntityReader load(TopicReader reader, String topic, boolean withCategories) {
         EntityReader entities = new EntityReader(reader, withCategories);
@@ -51,7 +51,7 @@ final class EntityReader {
         }
     }
 
-    /** Continues where {@link #load} has stopped, once it is started. */
+    /** The follower that, once it is started, reads on from where {@link #load} stopped. */
     TopicFollower follower() {
         return follower;
     }
@@ -65,7 +65,7 @@ final class EntityReader {
         return entities.containsKey(id.value());
     }
 
-    /** The categories of the entity; none if the world does not have it. */
+    /** Returns the categories of an entity; an empty list if the entity is unknown. */
     public List<Category> categories(EntityId id) {
         return entities.getOrDefault(id.value(), List.of());
     }
@@ -79,7 +79,7 @@ final class EntityReader {
         }
     }
 
-    /** To be called by one thread at a time, because of {@code shared}. */
+    /** Decodes the categories. Only one thread at a time may call this method, because it changes {@link #shared}. */
     private List<Category> categories(String id, byte[] value) {
         try {
             return shared.computeIfAbsent(

@@ -4,9 +4,9 @@ import io.hereabouts.model.text.Template;
 import java.util.Optional;
 
 /**
- * The variables of a grant, <code>${clientid}</code> and <code>${username}</code>. A value that could widen the grant
- * is not filled in (one with a wildcard or a slash, an empty one, one that begins with {@code $}): the grant is then
- * void for this client. Stateless.
+ * The variables of a grant, <code>${clientid}</code> and <code>${username}</code>. A value could widen the grant if it
+ * is empty, begins with {@code $}, or contains a wildcard or a slash. Such a value is not filled in, and the entry then
+ * grants nothing to that client. Stateless.
  */
 final class GrantVariables {
 
@@ -23,7 +23,7 @@ final class GrantVariables {
         return template;
     }
 
-    /** The text with the values of this client; empty if one of them is missing or would widen the grant. */
+    /** Fills in the values of a client. Returns empty if a value is missing or would widen the grant. */
     static Optional<String> fill(Template template, Identity identity) {
         return template.tryFill(name -> {
             String value = name.equals("clientid")

@@ -22,9 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates HTTP requests by the security file as it is at that moment, with the users, tokens and rate limit of
- * MQTT logins. A password is hashed once, and then recognized by a salted digest until the file has another one for its
- * user.
+ * Authenticates HTTP requests by the current security file, with the users, tokens and rate limit of MQTT logins. A
+ * password is hashed once, and then recognized by a salted digest until the user's password is changed in the file.
  *
  * <p>Credentials that were verified before stay usable while their address is rate-limited, because all users behind a
  * proxy have one address. Guesses at a verified password then have a rate limit for its user. Thread-safe.
@@ -35,7 +34,7 @@ public final class HttpAuthenticator {
     private static final int TIMEOUT_SECONDS = 5;
 
     /**
-     * Who has sent a request.
+     * The sender of an HTTP request, and its permissions.
      *
      * @param user empty if anonymous
      * @param subscribes whether one of the caller's roles has a grant to subscribe
@@ -51,14 +50,14 @@ public final class HttpAuthenticator {
             return permissions.contains(permission);
         }
 
-        /** @throws HttpStatusException without the permission: 401 if anonymous, else 403 */
+        /** @throws HttpStatusException if the caller lacks the permission: 401 if it is anonymous, otherwise 403 */
         public void require(Permission permission) {
             require(may(permission), "the permission " + permission);
         }
 
         /**
-         * @param needed for the error, such as "a grant to publish"
-         * @throws HttpStatusException unless it is granted: 401 if anonymous, else 403
+         * @param needed the missing right for the error message, such as "a grant to publish"
+         * @throws HttpStatusException if {@code granted} is false: 401 if anonymous, else 403
          */
         public void require(boolean granted, String needed) {
             if (!granted) {
@@ -86,7 +85,7 @@ public final class HttpAuthenticator {
     /** Limits the threads of the HTTP server that wait for a check, by address. */
     private final Shares checks = new Shares("logins", 64, Duration.ZERO);
 
-    /** @param access from {@link AccessControl#open}; empty without a security file: everybody may do everything */
+    /** @param access empty without a security file, in which case every caller may do everything */
     public HttpAuthenticator(Optional<AccessControl> access, Audit audit) {
         this.access = access;
         this.audit = audit;
@@ -97,15 +96,15 @@ public final class HttpAuthenticator {
         return access.isPresent();
     }
 
-    /** The {@code Authorization} header for a password, or for a token, whose user may be empty. */
+    /** Builds an HTTP Basic {@code Authorization} header. If the password is a token, the user name may be empty. */
     public static String basic(String user, String password) {
         return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * The credentials in an {@code Authorization} header, as a CONNECT would carry them; none for null.
+     * Parses an {@code Authorization} header. A null header gives the credentials of an anonymous client.
      *
-     * @throws HttpStatusException 401 if it is neither {@code Basic} nor {@code Bearer}
+     * @throws HttpStatusException 401 if the scheme is neither {@code Basic} nor {@code Bearer}
      */
     public static Credentials credentials(@Nullable String authorization) {
         if (authorization == null) {
@@ -134,11 +133,10 @@ public final class HttpAuthenticator {
     /**
      * Authenticates a request. Blocks for up to 5 s while a new password is hashed.
      *
-     * @param authorization the header; null makes an anonymous caller, who has what {@code anonymous} grants, if
-     *     anything
+     * @param authorization the header; null for an anonymous caller, who gets the roles under {@code anonymous}
      * @param address the IP address that the request comes from
-     * @throws HttpStatusException 401 for wrong credentials, 403 without a role, 429 after too many wrong ones from the
-     *     address, 503 if they cannot be checked now
+     * @throws HttpStatusException 401 for wrong credentials, 403 without a role, 429 after too many failed logins from
+     *     the address, 503 if the credentials cannot be checked now
      */
     public Caller authenticate(@Nullable String authorization, String address) {
         return authenticate(authorization, address, /* mayBeGuess= */ true);
@@ -158,7 +156,7 @@ public final class HttpAuthenticator {
         Credentials credentials = credentials(authorization);
         String digest = digest(credentials);
         if (file.acceptsTokens() && isVerifiedToken(digest)) {
-            // a token cannot be guessed, but it may have expired or lost its key
+            // A token cannot be guessed, so no rate limit applies. It may have expired or lost its key, though.
             return caller(file, admission(file.checkNow(credentials), credentials, address));
         }
         boolean isLimited = mayBeGuess && file.isRateLimited(address);
@@ -174,8 +172,8 @@ public final class HttpAuthenticator {
     }
 
     /**
-     * As {@link #authenticate(String, String)}, for credentials that the server has kept since a successful login. They
-     * are no guess, so no rate limit applies.
+     * Authenticates credentials that the server has kept since a successful login. They cannot be a guess, so no rate
+     * limit applies. Otherwise it works like {@link #authenticate(String, String)}.
      */
     public Caller reauthenticate(String authorization, String address) {
         return authenticate(authorization, address, /* mayBeGuess= */ false);
@@ -221,7 +219,8 @@ public final class HttpAuthenticator {
         var busy = new Denied("busy", ReasonCode.SERVER_UNAVAILABLE, "too many logins, try again later", "");
         var outcome = new CompletableFuture<AuthenticationResult>();
         Consumer<AuthenticationResult> checked = answer -> {
-            // also after the timeout, or an overloaded machine would never admit its operator
+            // A result that comes after the timeout is cached too. Otherwise an overloaded machine would never admit
+            // its operator.
             if (answer instanceof Admitted admitted) {
                 remember(digest(credentials), admitted.admission());
             }

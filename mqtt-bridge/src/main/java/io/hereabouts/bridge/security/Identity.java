@@ -3,9 +3,9 @@ package io.hereabouts.bridge.security;
 import java.util.Optional;
 
 /**
- * Who a connected client is.
+ * The identity of a client.
  *
- * @param client its client id: what it calls itself, which proves nothing
- * @param user the user name that its credentials prove; empty for an anonymous one
+ * @param client the client id, which the client chooses and which therefore proves nothing
+ * @param user the authenticated user name; empty for an anonymous client
  */
 record Identity(String client, Optional<String> user) {}

@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Rate-limits failed logins by address. An address may have {@value #BURST} at once, and {@value #REFILL_PER_SECOND}
- * more every second. Remembers the last {@value #MAX_ADDRESSES} addresses. Time is an argument in milliseconds.
- * Thread-safe.
+ * Rate-limits failed logins by address. An address may fail {@value #BURST} times in a burst, and {@value
+ * #REFILL_PER_SECOND} times per second after that. Remembers the last {@value #MAX_ADDRESSES} addresses. Time is an
+ * argument in milliseconds. Thread-safe.
  */
 final class LoginRateLimiter {
 
@@ -28,7 +28,7 @@ final class LoginRateLimiter {
         return used(address, now) > BURST - 1;
     }
 
-    /** Credentials from this address were wrong. */
+    /** Records a failed login from the address. */
     public synchronized void failed(String address, long now) {
         buckets.put(address, new Bucket(used(address, now) + 1, now));
     }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  */
 public final class PasswordHash {
 
-    /** OWASP's first choice for Argon2id: 19 MiB, 2 passes, 1 lane. */
+    /** The parameters of new hashes follow OWASP's recommendation for Argon2id: 19 MiB, 2 passes and 1 lane. */
     private static final int MEMORY_KIB = 19_456;
 
     private static final int PASSES = 2;
@@ -38,7 +38,7 @@ public final class PasswordHash {
             Pattern.compile("\\$argon2id\\$v=19\\$m=(\\d{1,8}),t=(\\d{1,3}),p=(\\d{1,3})"
                     + "\\$[A-Za-z0-9+/]{11,}\\$[A-Za-z0-9+/]{16,}");
 
-    /** Bcrypt looks at no more bytes: a longer password would be as good as its beginning. */
+    /** Bcrypt ignores further bytes. Longer passwords are refused, because only their beginning would be checked. */
     private static final int BCRYPT_BYTES = 72;
 
     private final String text;
@@ -49,7 +49,7 @@ public final class PasswordHash {
         this.function = function;
     }
 
-    /** @throws IllegalArgumentException saying what is wrong, without the hash */
+    /** @throws IllegalArgumentException if the hash is invalid or too costly; the message does not contain it */
     static PasswordHash parse(String text) {
         Matcher bcrypt = BCRYPT.matcher(text);
         if (bcrypt.matches()) {
@@ -65,7 +65,7 @@ public final class PasswordHash {
             int memory = Integer.parseInt(argon2.group(1));
             int passes = Integer.parseInt(argon2.group(2));
             int lanes = Integer.parseInt(argon2.group(3));
-            // checked before the library sees it, which takes the memory at once
+            // The limits are checked first, because the library allocates the memory as soon as it parses the hash.
             if (memory > MAX_MEMORY_KIB || passes > MAX_PASSES || lanes > MAX_LANES) {
                 throw new IllegalArgumentException("is Argon2id with m=" + memory + ",t=" + passes + ",p=" + lanes
                         + ", the limit is m=" + MAX_MEMORY_KIB + ",t=" + MAX_PASSES + ",p=" + MAX_LANES);
@@ -81,7 +81,7 @@ public final class PasswordHash {
     }
 
     /**
-     * A hash of this password, Argon2id with a salt of its own.
+     * Hashes a password with Argon2id and a random salt.
      *
      * @throws IllegalArgumentException if the password is empty
      */
@@ -95,7 +95,7 @@ public final class PasswordHash {
                 .getResult();
     }
 
-    /** Takes some tens of milliseconds of one core, whatever the answer. */
+    /** Checks a password. That takes tens of milliseconds of CPU time, whether or not the password is right. */
     boolean matches(byte[] password) {
         String decoded;
         try {

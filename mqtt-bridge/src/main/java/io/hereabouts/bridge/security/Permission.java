@@ -3,13 +3,13 @@ package io.hereabouts.bridge.security;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** What a role allows over HTTP. None implies another. */
+/** A right that a role grants in the HTTP API. No permission implies another. */
 public enum Permission {
-    /** To read entities and resolve neighborhoods; over MQTT, to get the counts and hints of any neighborhood. */
+    /** Allows reading entities and resolving neighborhoods, and getting counts and hints about them over MQTT. */
     READ_WORLD,
-    /** To put and delete entities. */
+    /** Allows adding, replacing and deleting entities. */
     WRITE_WORLD,
-    /** To see edges, routers and all clients, to disconnect clients and to end sessions. */
+    /** Allows inspecting edges, routers and all clients, disconnecting clients, and ending sessions. */
     ADMINISTER;
 
     static Permission parse(String text) {
@@ -20,7 +20,7 @@ public enum Permission {
                         "has '" + text + "', expected one of " + Arrays.toString(values())));
     }
 
-    /** As in the security file, such as {@code read-world}. */
+    /** Returns the name that the security file uses, such as {@code read-world}. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -16,9 +16,10 @@ import java.util.stream.Stream;
 /**
  * The contents of the security file. Immutable.
  *
- * @param users by name
- * @param certificateRoles roles of clients whose certificate names none of the {@code users}; empty: they are refused
- * @param anonymousRoles roles of clients without credentials; empty: they are refused
+ * @param users the users, by name
+ * @param certificateRoles roles of clients whose certificate names none of the {@code users}; empty if such clients are
+ *     refused
+ * @param anonymousRoles roles of clients without credentials; empty if such clients are refused
  * @param tokens which JSON Web Tokens are accepted, if any
  * @param sameUser whether a client id belongs to its user as long as the session lasts
  */
@@ -31,8 +32,8 @@ record Policy(
         Map<String, Role> roles) {
 
     /**
-     * @param password empty for one that comes with a certificate only
-     * @param location at which its clients are pinned
+     * @param password empty for a user who logs in only with a certificate
+     * @param location the location at which the user's clients are pinned
      */
     record User(Optional<PasswordHash> password, Set<String> roles, Optional<Location> location) {
         User {
@@ -45,7 +46,7 @@ record Policy(
         roles = Map.copyOf(roles);
     }
 
-    /** What a client with these roles may do; roles that do not exist grant nothing. */
+    /** Builds the ACL of a client with these roles. An undefined role grants nothing. */
     Acl acl(Identity identity, Set<String> names) {
         List<Acl.Publish> publishing = new ArrayList<>();
         List<Acl.Subscribe> subscribing = new ArrayList<>();

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What publications may be about. Immutable. */
+/** The entities about which a grant allows publishing: its {@code about} in the security file. Immutable. */
 sealed interface PublishScope permits PublishScope.Nothing, PublishScope.Anything, PublishScope.Entities {
 
     /** Whether a publication about this entity, or about none, is covered. */
     boolean covers(Optional<EntityId> entity, EntityLookup lookup);
 
-    /** A text that is different for everything that covers something else, see {@link Canonical}. */
+    /** Returns the {@link Canonical} text of this scope, which becomes part of the ACL's digest. */
     String canonical();
 
     /** Publications without an entity. */

@@ -17,8 +17,8 @@ import java.util.Set;
 record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe, boolean relays, Set<Permission> permissions) {
 
     /**
-     * @param anything whether it covers all publications; if not and the lists are empty, it covers those without an
-     *     entity
+     * @param anything whether the grant covers all publications. If it is false and the lists are empty, the grant
+     *     covers only messages without an entity.
      */
     record PublishGrant(
             List<Template> topics,
@@ -35,7 +35,7 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe, boolean 
             List<EntityPattern> patterns = new ArrayList<>();
             ids.forEach(form -> GrantVariables.fill(form.template(), identity)
                     .ifPresent(text -> patterns.add(new EntityPattern(text, form.prefix()))));
-            // an empty list would set no condition: the grant is void if none of its ids is left
+            // If no id could be filled in, the grant is void. An empty list of ids would allow every entity.
             return !ids.isEmpty() && patterns.isEmpty()
                     ? Optional.empty()
                     : some(
@@ -88,7 +88,7 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe, boolean 
                 try {
                     filters.add(TopicFilter.parse(text));
                 } catch (IllegalArgumentException e) {
-                    // a value of 64 kB makes the topic filter too long: that one is void as well
+                    // A very long client id or user name makes the topic filter invalid, so it grants nothing.
                 }
             });
         }

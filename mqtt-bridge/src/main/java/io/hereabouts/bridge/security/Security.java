@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Decides what clients may publish and subscribe to, and follows what the edge has to know of the world for that.
- * Without a security file everybody may do everything. Thread-safe.
+ * Authorizes the publications and subscriptions of clients, and loads the data about entities that this needs. Without
+ * a security file, every client may do everything. Thread-safe.
  */
 public final class Security {
 
@@ -35,12 +35,12 @@ public final class Security {
     private final Audit audit;
     private final SharedBudget connections;
 
-    /** @throws IllegalStateException with everything that is wrong with the security file */
+    /** @throws IllegalStateException if the security file is invalid; the message lists all problems */
     public Security(EdgeRuntime runtime, Subscriptions subscriptions, Supplier<Generations> generations) {
         this(runtime, subscriptions, new AuthorizedEntityCache(runtime, generations));
     }
 
-    /** For a field edge, which knows nothing of entities but the members of neighborhoods. */
+    /** Creates the authorization for a field edge, which has the members of neighborhoods but no world model. */
     public static Security withMembers(
             EdgeRuntime runtime, Subscriptions subscriptions, BiPredicate<NeighborhoodId, EntityId> members) {
         return new Security(runtime, subscriptions, new EntityLookup() {
@@ -72,7 +72,7 @@ public final class Security {
         boolean isLimited = maxConnections > 0 && config.mqtt().security().isPresent();
         this.connections = new SharedBudget(isLimited ? maxConnections : Long.MAX_VALUE);
         this.audit = new Audit(runtime.clock());
-        // closed after the security file is no longer watched
+        // The runtime closes in reverse order, so this task runs when the security file is no longer watched.
         runtime.onClose(() -> subscriptions.hold(Set.of(), runtime.now()));
         this.entities = entities;
         if (entities instanceof AutoCloseable readers) {
@@ -98,7 +98,7 @@ public final class Security {
         }));
     }
 
-    /** Who may connect; empty without a security file. */
+    /** The authentication of clients; empty without a security file. */
     public Optional<AccessControl> access() {
         return access;
     }
@@ -112,20 +112,23 @@ public final class Security {
         return audit;
     }
 
-    /** The user that a client id belongs to, an empty name for all anonymous clients; empty if anybody may take it. */
+    /**
+     * Returns the owner to record for a client id of this user. All anonymous clients have the empty name. Returns no
+     * owner if any user may take over a client id.
+     */
     public Optional<String> owner(Optional<String> user) {
         return access.filter(AccessControl::isSameUserOnly).map(file -> user.orElse(""));
     }
 
-    /** False only if unknown entities are refused and the world does not have this one. */
+    /** Whether the entity passes {@code edge.strict-entities}. Always true if that setting is off. */
     public boolean isKnown(EntityId entity) {
         return !strictEntities || entities.exists(entity);
     }
 
     /**
-     * Whether a client may publish. Nobody may below {@link TopicName#NAMED}, even without a security file.
+     * Whether a client may publish. No client may publish below {@link TopicName#NAMED}, even without a security file.
      *
-     * @param acl of the client; empty if it has not been authenticated
+     * @param acl the client's ACL; empty if the client has not been authenticated
      */
     public boolean mayPublish(Optional<Acl> acl, String topic, Optional<EntityId> entity) {
         return !topic.startsWith(TopicName.NAMED)
@@ -134,7 +137,7 @@ public final class Security {
 
     /**
      * Whether a will may be published now: its client would still be admitted, and may still publish it. A will that
-     * was stored without an admission is published, because nothing says whose it is.
+     * was stored without an admission is published, because its user is unknown.
      */
     public boolean mayPublishWill(ClientWill will) {
         StoredAdmission stored = will.admission();
@@ -151,7 +154,7 @@ public final class Security {
                 .isPresent();
     }
 
-    /** As {@link #mayPublish}, for a subscription; the neighborhood is empty for a plain one. */
+    /** Whether a client may subscribe. The neighborhood is empty if the subscription has none. */
     public boolean maySubscribe(
             Optional<Acl> acl,
             TopicFilter filter,

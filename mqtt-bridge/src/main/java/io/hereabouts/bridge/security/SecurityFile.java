@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads the security file: YAML, so JSON too. All errors are reported together. Immutable. */
+/** Parses the security file, which is YAML or JSON. All problems are reported together. Immutable. */
 final class SecurityFile implements WatchedFile.Format<Policy> {
 
     private final DescriptorParser descriptors;
@@ -78,7 +78,7 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         return roles;
     }
 
-    /** The roles that are listed. It is a problem if there is no list, or if the file does not define one of them. */
+    /** Reads the required list {@code roles}, and records a problem for each role that the file does not define. */
     static Set<String> roles(StrictObject written, Set<String> known) {
         Set<String> roles = written.words("roles");
         written.require("roles");
@@ -154,7 +154,7 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
                 throw new IllegalArgumentException(
                         "begins with $share: a topic filter goes for shared subscriptions as it is");
             }
-            // any value that may be filled in is as good as this one
+            // A value never contains a wildcard or a slash, so one sample value is enough to check the syntax.
             io.hereabouts.model.topic.TopicFilter.parse(
                     GrantVariables.fill(template, new Identity("x", Optional.of("x")))
                             .orElse(""));

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Which neighborhoods a client may subscribe to. Immutable. */
+/** The neighborhoods to which a grant allows subscribing: its {@code within} in the security file. Immutable. */
 sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScope.Plain, SubscribeScope.Some {
 
-    /** Whether it covers a subscription with this neighborhood, or a plain one. False if that cannot be decided. */
+    /** Whether this scope is certain to cover the neighborhood, which is empty for a subscription without one. */
     boolean covers(Optional<NeighborhoodDescriptor> requested);
 
-    /** A text that is different for everything that covers something else, see {@link Canonical}. */
+    /** Returns the {@link Canonical} text of this scope, which becomes part of the ACL's digest. */
     String canonical();
 
-    /** All subscriptions: plain ones, and so any neighborhood, too. */
+    /** Covers all subscriptions, with or without a neighborhood. */
     record Everywhere() implements SubscribeScope {
         @Override
         public boolean covers(Optional<NeighborhoodDescriptor> requested) {
@@ -43,8 +43,8 @@ sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScop
     }
 
     /**
-     * Subscriptions to one of the neighborhoods that select only entities of the categories. An empty list sets no
-     * condition. Decided by the descriptors alone.
+     * Covers a neighborhood that is in the list, and that selects only entities of the listed categories. An empty list
+     * sets no condition. Only descriptors are compared, not their members.
      */
     record Some(List<NeighborhoodId> neighborhoods, List<Category> categories) implements SubscribeScope {
 

@@ -26,7 +26,7 @@ import java.util.Set;
 /** Reads the token settings of the security file. Immutable. */
 final class TokenFile {
 
-    /** Signatures by a private key: whoever can check one cannot make one. */
+    /** Only asymmetric algorithms are allowed, so that the key which verifies a token cannot be used to forge one. */
     private static final Set<String> ALGORITHMS =
             Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
 
@@ -38,13 +38,13 @@ final class TokenFile {
     private final Path directory;
     private final InstantSource clock;
 
-    /** @param directory that relative paths begin at */
+    /** @param directory the directory against which relative paths are resolved */
     TokenFile(Path directory, InstantSource clock) {
         this.directory = directory;
         this.clock = clock;
     }
 
-    /** The file of keys that a security file names, which has to be looked at for changes as well. */
+    /** Resolves the path of {@code jwks-file}. */
     Path resolve(String file) {
         return directory.resolve(file);
     }

@@ -45,9 +45,9 @@ import org.jspecify.annotations.Nullable;
 final class TokenRules {
 
     /**
-     * Which tokens are valid.
+     * The conditions that a valid token meets.
      *
-     * @param keys file or URL that the keys are from, for messages
+     * @param keys the file or URL of the issuer's keys, for error messages
      */
     record Expected(
             String keys,
@@ -58,23 +58,23 @@ final class TokenRules {
             ClaimMapping claims) {}
 
     /**
-     * How a valid token gives a user and roles.
+     * Maps the claims of a valid token to a user and roles.
      *
-     * @param userClaim name of the claim with the user name
-     * @param rolesClaim name of the claim with the roles, which is a list or words in a text; a path with dots if it is
-     *     nested
-     * @param roles those that every client with a token has
+     * @param userClaim the name of the claim with the user name
+     * @param rolesClaim the name of the claim with the roles, with dots if the claim is nested. Its value is a list, or
+     *     words separated by spaces.
+     * @param roles additional roles that every client with a token gets
      */
     record ClaimMapping(String userClaim, String rolesClaim, Set<String> roles) {}
 
     /**
-     * What an accepted token says.
+     * The contents of an accepted token.
      *
      * @param fingerprint identifies the settings and the key by which the token was accepted
      */
     record Claims(String user, Set<String> roles, Instant expires, String fingerprint) {}
 
-    /** The token is not accepted. */
+    /** Thrown when a token is invalid. */
     static final class RefusedTokenException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -83,7 +83,7 @@ final class TokenRules {
         }
     }
 
-    /** The keys are not available at the moment, which says nothing about the token. */
+    /** Thrown when the issuer's keys cannot be fetched. The token itself may be valid. */
     static final class KeysUnavailableException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -126,7 +126,7 @@ final class TokenRules {
         }
     }
 
-    /** The file that the keys are from, if they are from one. */
+    /** The path of {@code jwks-file}; empty if the keys come from a URL. */
     Optional<Path> file() {
         return file;
     }
@@ -152,7 +152,7 @@ final class TokenRules {
                     .map(TokenRules::digest)
                     .collect(Collectors.toSet());
         } catch (KeySourceException e) {
-            // an outage of the issuer revokes nothing; logins report it as keys_unavailable
+            // An outage of the issuer revokes no key. Logins report the outage as keys_unavailable.
         }
         return Objects.requireNonNullElse(knownKeys, Set.of());
     }
@@ -168,7 +168,10 @@ final class TokenRules {
         return HexFormat.of().formatHex(Sha256.newDigest().digest(key.getEncoded()));
     }
 
-    /** Uses the key itself, because a key id is optional, and an issuer may give it to another key. */
+    /**
+     * Identifies the settings and the key that verified a token. It digests the key itself, because a key id is
+     * optional, and an issuer may reuse it for another key.
+     */
     private String fingerprint(SignedJWT verified) throws JOSEException, RefusedTokenException {
         JWSHeader header = verified.getHeader();
         List<? extends Key> candidates = processor.getJWSKeySelector().selectJWSKeys(header, null);
@@ -177,7 +180,7 @@ final class TokenRules {
                     || verified.verify(processor.getJWSVerifierFactory().createJWSVerifier(header, key))) {
                 String fingerprint = settingsPrefix(header.getAlgorithm().getName()) + digest(key);
                 if (!accepts(fingerprint)) {
-                    // the issuer has just added the key
+                    // The key has verified the token but is not known yet, so the issuer has just added it.
                     refreshKeys();
                 }
                 return fingerprint;
@@ -186,7 +189,7 @@ final class TokenRules {
         throw new RefusedTokenException("its key has been removed");
     }
 
-    /** The roles of a client whose token has these: every token has some more. */
+    /** Returns the roles of a token together with the roles that the security file gives to every token. */
     Set<String> roles(Set<String> ofToken) {
         Set<String> all = new LinkedHashSet<>(wanted.claims().roles());
         all.addAll(ofToken);

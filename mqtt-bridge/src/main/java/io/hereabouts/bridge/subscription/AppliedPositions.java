@@ -5,9 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How far each partition of each generation of the filters has been applied, and by which router task. A partition
- * belongs to the task with the highest ownership epoch; records of a fenced task are ignored. An owner has loaded
- * everything before its epoch, which is the offset of its own record. Owned by one thread.
+ * Tracks the offset up to which routers have applied each partition of the Kafka topic {@code filters}, in each
+ * generation. A partition belongs to the router task with the highest ownership epoch, and records from a fenced task
+ * are ignored. The epoch is the offset of the task's owner record, and the task has applied all records before it.
+ * Confined to the edge loop.
  */
 public final class AppliedPositions {
 
@@ -21,7 +22,7 @@ public final class AppliedPositions {
     private final Map<Partition, Position> partitions = new HashMap<>();
 
     /**
-     * Takes note of a record of this owner.
+     * Records the ownership epoch of a record from a router.
      *
      * @return false if the partition has a newer owner: the record must be dropped
      */
@@ -36,7 +37,7 @@ public final class AppliedPositions {
     }
 
     /**
-     * Takes note that the owner has applied everything up to the offset.
+     * Records that the owner has applied everything up to the offset.
      *
      * @return false if the partition has a newer owner
      */
@@ -55,7 +56,7 @@ public final class AppliedPositions {
         return position != null && position.applied >= offset;
     }
 
-    /** Forgets other generations. */
+    /** Discards the positions of all generations except the given ones. */
     public void retain(Collection<Integer> generations) {
         partitions.keySet().removeIf(partition -> !generations.contains(partition.generation));
     }

@@ -10,7 +10,7 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.Framing;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the Kafka topic of interests as the edge wants it. Owned by the edge's thread. */
+/** Writes this edge's requests and withdrawals to the Kafka topic {@code interests}. Confined to the edge loop. */
 final class InterestWriter implements Subscriptions.Requests {
 
     private final CompactedTopicWriter writer;

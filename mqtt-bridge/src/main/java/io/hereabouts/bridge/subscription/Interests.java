@@ -18,16 +18,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interests of this edge, each with the number of subscriptions that hold it. The first holder causes a request to
- * the resolvers, retried until the resolver of each generation of the filters has answered and every partition it named
- * has applied the answer; the last one to release it withdraws it. Time is an argument in milliseconds. Owned by one
- * thread.
+ * Counts the holders of each interest of this edge. The first holder causes a request to the resolvers, and the release
+ * by the last holder withdraws the interest.
+ *
+ * <p>A request is retried until the interest is active: the resolver of each generation has answered, and routers have
+ * applied every position in that answer. Time is an argument in milliseconds. Confined to the edge loop.
  */
 final class Interests {
 
-    /** Notified once, then forgotten; it may call back. */
+    /** Is notified once, when an interest is active or refused. It may call methods of {@link Interests}. */
     interface Waiter {
-        /** Null without a security file. */
+        /** The user who waits for the interest; null without a security file. */
         @Nullable
         String user();
 
@@ -36,7 +37,7 @@ final class Interests {
         void refused(ReasonCode reasonCode, String reason);
     }
 
-    /** The longest time until a request is retried for which no SUBSCRIBE waits. */
+    /** The maximum backoff between retries of a request for which no SUBSCRIBE is waiting. */
     private static final long LONGEST_PAUSE_MILLIS = 60_000;
 
     /** A partition of the filters and an offset in it. */
@@ -58,7 +59,7 @@ final class Interests {
         /** By generation, the positions at which its resolver has written the interest. */
         final Map<Integer, List<Position>> answers = new HashMap<>();
 
-        /** The generations in which it is active. */
+        /** The generations in which the interest is active. */
         final Set<Integer> active = new HashSet<>();
 
         State(String descriptor) {
@@ -83,7 +84,7 @@ final class Interests {
     /** The time of the last tick or request, for the methods that are not told the time. */
     private long lastTime;
 
-    /** @param firstRequestId request ids grow from here; it must not repeat those of an earlier run */
+    /** @param firstRequestId the start of the request ids, which must differ from those of earlier runs */
     Interests(
             Subscriptions.Requests requests,
             AppliedPositions applied,
@@ -97,10 +98,7 @@ final class Interests {
         this.lastRequestId = firstRequestId;
     }
 
-    /**
-     * One more holder. The waiter, if there is one, is notified at once if the interest is active, else as soon as it
-     * is.
-     */
+    /** Adds a holder to an interest. The waiter, if any, is notified when the interest is active, possibly at once. */
     void acquire(Interest interest, String descriptor, long now, @Nullable Waiter waiter) {
         State state = states.computeIfAbsent(interest, i -> new State(descriptor));
         if (state.holders++ == 0 && interest.isShared()) {
@@ -127,7 +125,10 @@ final class Interests {
         }
     }
 
-    /** Runs later than {@link #leaveWindow}, so that a client's waiting requests are not sent while it is removed. */
+    /**
+     * Sends the requests that have moved up into a window. {@link #leaveWindow} does not send them itself, because it
+     * would send a client's waiting requests while that client is being removed.
+     */
     private void sendAdmitted() {
         for (Interest interest : admitted) {
             State state = states.get(interest);
@@ -145,7 +146,7 @@ final class Interests {
         }
     }
 
-    /** Forgets a waiter; it goes on holding the interest. */
+    /** Removes a waiter without releasing the interest. */
     void stopWaiting(Interest interest, @Nullable Waiter waiter) {
         State state = states.get(interest);
         if (state != null) {
@@ -153,7 +154,7 @@ final class Interests {
         }
     }
 
-    /** One holder less; its waiter, if it is still waiting, is forgotten. */
+    /** Removes a holder and its waiter. The interest is withdrawn when its last holder is removed. */
     void release(Interest interest, @Nullable Waiter waiter) {
         State state = states.get(interest);
         if (state == null) {
@@ -173,7 +174,7 @@ final class Interests {
         }
     }
 
-    /** Asks anew for an interest that is active nowhere any more; false if nobody holds it. */
+    /** Requests an interest again that another process has withdrawn. Returns false if the interest has no holder. */
     boolean renew(Interest interest, long now) {
         State state = states.get(interest);
         if (state == null) {
@@ -187,7 +188,7 @@ final class Interests {
         return true;
     }
 
-    /** From now on an interest has to be active in these generations; asks for those that are not. */
+    /** Sets the generations in which interests must be active, and requests the interests that are not. */
     void generations(List<Integer> wanted, long now) {
         generations = List.copyOf(wanted);
         applied.retain(generations);
@@ -203,18 +204,14 @@ final class Interests {
         appliedMoved();
     }
 
-    /** Whether all that is active in the other generations is active in this one, too. */
+    /** Whether every interest that is active in all other generations is also active in this generation. */
     boolean areActiveIn(int generation) {
         return states.values().stream()
                 .allMatch(state -> state.active.contains(generation)
                         || !generations.stream().allMatch(g -> g == generation || state.active.contains(g)));
     }
 
-    /**
-     * A resolver's answer.
-     *
-     * @param generation that the resolver writes
-     */
+    /** Processes the answer from the resolver of a generation. */
     void resolved(long requestId, int generation, ReasonCode reasonCode, String reason, List<Position> positions) {
         Interest interest = requested.get(requestId);
         State state = interest == null ? null : states.get(interest);
@@ -233,7 +230,7 @@ final class Interests {
         activateIfApplied(requestId, state);
     }
 
-    /** Looks again at what waits for partitions to apply; to be called after {@link AppliedPositions} has moved. */
+    /** Activates the interests that routers have now applied. Call it after {@link AppliedPositions} has advanced. */
     void appliedMoved() {
         for (Map.Entry<Long, Interest> entry : List.copyOf(requested.entrySet())) {
             State state = states.get(entry.getValue());
@@ -245,8 +242,8 @@ final class Interests {
     }
 
     /**
-     * Retries what has been waiting for longer than the retry interval. If no SUBSCRIBE waits for it, with exponential
-     * backoff: a resolver that is slow or unavailable would otherwise have more to catch up with the longer it takes.
+     * Retries the requests that are overdue. A request for which no SUBSCRIBE waits backs off exponentially. Otherwise
+     * the retries would pile up in front of a resolver that is slow or unavailable.
      */
     void tick(long now) {
         lastTime = now;
@@ -266,7 +263,7 @@ final class Interests {
         }
     }
 
-    /** What an interest waits for, in words. */
+    /** Describes why an interest is not active yet. Returns "nothing" if it is active. */
     String waitingFor(Interest interest) {
         State state = states.get(interest);
         if (state == null || isActive(state)) {
@@ -299,7 +296,7 @@ final class Interests {
         return interest == null ? null : interest.neighborhood();
     }
 
-    /** The neighborhoods that are held or asked for. */
+    /** The neighborhoods of all interests, active or not. */
     Set<NeighborhoodId> neighborhoods() {
         return states.keySet().stream().map(Interest::neighborhood).collect(Collectors.toSet());
     }
@@ -332,7 +329,7 @@ final class Interests {
     }
 
     private void send(Interest interest, State state, long now) {
-        // The request id stays: an answer to an earlier try is as good, and a slow resolver must not be outrun.
+        // A retry keeps its request id. Otherwise every answer of a slow resolver would arrive for an outdated id.
         if (state.requestId == 0) {
             state.requestId = ++lastRequestId;
             state.pauseMillis = retryMillis;

@@ -9,18 +9,18 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The subscriptions that have handle and topic filter in common. Owned by one thread. */
+/** The subscriptions with the same handle and topic filter, indexed by geofence. Confined to the edge loop. */
 final class OfTopicFilter {
 
     private final Map<Subscription.Key, Subscription> unfenced = new LinkedHashMap<>(2);
 
-    /** Those whose geofence has an area at present. */
+    /** The subscriptions whose geofence has an area at present. */
     private final Map<Subscription.Key, FenceIndex.Entry<Subscription>> fenced = new HashMap<>(2);
 
-    /** Null until there is one of them. */
+    /** The index of {@link #fenced}; null until the first such subscription is added. */
     private @Nullable FenceIndex<Subscription> index;
 
-    /** @param area of its geofence; null if it has none */
+    /** @param area the area of the subscription's geofence; null if the subscription has no geofence */
     void add(Subscription subscription, @Nullable Area area) {
         if (area == null) {
             unfenced.put(subscription.key(), subscription);
@@ -38,7 +38,7 @@ final class OfTopicFilter {
         }
     }
 
-    /** Visits those without a geofence, and those whose geofence may cover the location. */
+    /** Visits the subscriptions without a geofence, and the subscriptions whose geofence may cover the location. */
     void forEachCandidate(@Nullable Location location, Consumer<Subscription> each) {
         unfenced.values().forEach(each);
         if (index != null && location != null) {

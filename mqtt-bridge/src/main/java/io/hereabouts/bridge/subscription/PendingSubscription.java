@@ -6,33 +6,30 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One topic filter of a SUBSCRIBE that is being activated. Made by {@link Subscriptions#begin}; owned by the same
- * thread.
- */
+/** A subscription that {@link Subscriptions#begin} is activating. Confined to the edge loop. */
 final class PendingSubscription {
 
-    /** Notified exactly once; it must not call back. */
+    /** Is notified exactly once. It must not call methods of {@link Subscriptions}. */
     public interface Outcome {
-        /** The interest is active. {@link Subscriptions#commit} or {@link Subscriptions#abort} has to follow. */
+        /** Called when the interest is active. The subscription must then be committed or aborted. */
         void ready();
 
-        /** Nothing is left behind. */
+        /** Called when the subscription was refused. Its interests and its memory are already released. */
         void refused(ReasonCode reasonCode, String reason);
     }
 
     enum State {
         REQUESTED,
-        /** Its interest is active, and its session is catching up. */
+        /** The interest is active, but the session is still catching up. */
         ACTIVE,
         READY,
         DONE
     }
 
-    /** Its region is chosen when the area of its geofence is known. */
+    /** The requested subscription. Its region is filled in when the area of its geofence is known. */
     Subscription wanted;
 
-    /** The interests that it holds; it waits for the last. */
+    /** The interests that this subscription holds. It is waiting for the last one in the list. */
     final List<Interest> interests = new ArrayList<>(1);
 
     Interests.@Nullable Waiter waiter;
@@ -57,12 +54,10 @@ final class PendingSubscription {
         return interests.get(interests.size() - 1);
     }
 
-    /** Who subscribes. */
     public String client() {
         return wanted.client();
     }
 
-    /** What it wants. */
     public Subscription wanted() {
         return wanted;
     }

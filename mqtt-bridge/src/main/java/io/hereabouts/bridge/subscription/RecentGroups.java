@@ -5,9 +5,9 @@ import io.hereabouts.model.interest.Group;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups that clients of this edge belong to, belonged to, or were about to join. Until the routers know that a
- * group has no member here any more, publications for it still come, and are for its members elsewhere. Bounded: the
- * least recently used group is evicted first. Owned by one thread.
+ * Remembers the shared subscription groups that clients of this edge have joined or tried to join. After the last
+ * member has left, routers still send deliveries for a while, and the edge needs the group to reroute them. The memory
+ * is bounded by evicting the least recently used group. Confined to the edge loop.
  */
 final class RecentGroups {
 
@@ -18,17 +18,16 @@ final class RecentGroups {
             MAX_BYTES,
             (handle, group) -> GROUP_BYTES + 2 * group.filter().text().length());
 
-    /** Deliveries may come for it. */
+    /** Remembers a group for which deliveries may arrive. */
     public void add(Group group) {
         byHandle.put(group.handle(), group);
     }
 
-    /** True if there has been none. */
     public boolean isEmpty() {
         return byHandle.isEmpty();
     }
 
-    /** The group with this handle, if it is one. */
+    /** Returns the group with this handle; null if no remembered group has it. */
     public @Nullable Group get(long handle) {
         return byHandle.get(handle);
     }

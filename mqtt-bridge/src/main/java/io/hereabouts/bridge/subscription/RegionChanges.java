@@ -14,10 +14,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Keeps the subscriptions whose geofence follows a client or an entity in a region that holds its area. The area
- * changes at once. If it has left the region, the new interest is made active, the subscription switches to it, the
- * session is stored, and only then the old one is released: so nothing is missed that is inside both the old and the
- * new area, also after a crash. Has no I/O; time is an argument in milliseconds. Owned by the edge's thread.
+ * Moves a subscription to another region when its geofence, which follows a client or an entity, leaves the current
+ * region.
+ *
+ * <p>The area of the geofence changes at once. Then the interest in the new region is activated, the subscription
+ * switches to it, and the session is stored. Only then is the old interest released. So no publication inside both the
+ * old and the new area is missed, even after a crash. Confined to the edge loop.
  */
 final class RegionChanges {
 
@@ -30,7 +32,7 @@ final class RegionChanges {
     private final long timeoutMillis;
     private final Map<Subscription.Key, CompletableFuture<Void>> underWay = new HashMap<>();
 
-    /** @param timeout after which a change fails, and waits for {@link #retry} */
+    /** @param timeout the time after which a change fails; {@link #retry} then tries it again */
     RegionChanges(
             Subscriptions subscriptions,
             SubscriptionService.Storage sessions,
@@ -44,7 +46,7 @@ final class RegionChanges {
         this.timeoutMillis = timeout.toMillis();
     }
 
-    /** Completes when routers send all that is in the present areas of these subscriptions; fails if not in time. */
+    /** Changes regions where necessary. The result completes when the current areas are routed, or fails on timeout. */
     CompletableFuture<Void> follow(List<Subscription> followers) {
         return followers.isEmpty()
                 ? DONE
@@ -64,7 +66,7 @@ final class RegionChanges {
             }
             change = begin(served);
         }
-        // it may have moved on meanwhile
+        // The area may move again during the change, so it is checked once more afterwards.
         return change.thenCompose(done -> follow(key));
     }
 

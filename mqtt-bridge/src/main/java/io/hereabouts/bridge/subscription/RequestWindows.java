@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * Flow control for the interests that an edge requests. Resolvers and routers work through requests in order, so a user
  * with thousands of new topic filters would delay everybody's SUBACK. Each user therefore has a window of requests in
- * flight, and the user's further requests wait at the edge. Owned by one thread.
+ * flight, and the user's further requests wait at the edge. Confined to the edge loop.
  */
 final class RequestWindows {
 

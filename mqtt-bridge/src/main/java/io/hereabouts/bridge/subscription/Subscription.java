@@ -16,10 +16,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription of one client: MQTT's (client, topic filter), and a constraint.
+ * A subscription of one client: a topic filter with its MQTT options, and a constraint. Immutable.
  *
- * @param share {@link ShareName#NONE} if the client gets all that matches
- * @param options MQTT's subscription options
+ * @param share {@link ShareName#NONE} unless the subscription is shared
  */
 public record Subscription(
         String client, TopicFilter topicFilter, ShareName share, Constraint constraint, Options options) {
@@ -35,14 +34,16 @@ public record Subscription(
     private static final int LONG_FILTER_WEIGHT = 100;
 
     /**
-     * @param qos granted, 0 to 2
-     * @param retainHandling 0 to 2
-     * @param identifier MQTT's subscription identifier
+     * The subscription options of MQTT 5.0 §3.8.3.1.
+     *
+     * @param qos the granted QoS, 0 to 2
+     * @param retainHandling the Retain Handling option, 0 to 2
+     * @param identifier the Subscription Identifier; null if the client sent none
      */
     public record Options(
             int qos, boolean noLocal, boolean retainAsPublished, int retainHandling, @Nullable Integer identifier) {}
 
-    /** What makes a subscription replace another. */
+    /** The identity of a subscription. A new subscription replaces an existing one with the same key. */
     public record Key(String client, SubscribedFilter filter, Optional<String> name) {}
 
     /** A subscription without constraint. */
@@ -64,7 +65,7 @@ public record Subscription(
         return constraint.neighborhood();
     }
 
-    /** Whether it is not a plain MQTT subscription. */
+    /** Whether the subscription has a neighborhood, a geofence or a content filter. */
     public boolean isConstrained() {
         return constraint instanceof Constraint.Named;
     }
@@ -74,12 +75,11 @@ public record Subscription(
         return isConstrained() || !topicFilter.value().startsWith("$");
     }
 
-    /** Whether it is shared: its client belongs to a group, of which one member gets what matches. */
     public boolean isShared() {
         return !share.isNone();
     }
 
-    /** As the client named it: {@link #filter}, with the prefix of a named subscription. */
+    /** The topic filter as the client sent it. Unlike {@link #filter}, it has the prefix of a named subscription. */
     public SubscribedFilter subscribed() {
         return constraint.isByTopic()
                 ? new SubscribedFilter(share, TopicFilter.parse(name().orElseThrow() + "/" + topicFilter.value()))
@@ -90,15 +90,15 @@ public record Subscription(
         return new Subscription(client, topicFilter, share, other, options);
     }
 
-    /** Share name and topic filter. */
+    /** The share name together with the topic filter that publications are matched against. */
     public SubscribedFilter filter() {
         return new SubscribedFilter(share, topicFilter);
     }
 
     /**
-     * The group that its client belongs to.
+     * Returns the shared subscription group.
      *
-     * @throws IllegalArgumentException if it is not shared
+     * @throws IllegalArgumentException if the subscription is not shared
      */
     public Group group() {
         return new Group(neighborhood(), new SubscribedFilter(groupName(), topicFilter));
@@ -112,31 +112,33 @@ public record Subscription(
         return share.value().replaceFirst("~[0-9a-f]{32}$", "");
     }
 
-    /** Geofence and content filter are part of a group's identity. */
+    /** The share name for routing. It includes a digest of geofence and content filter, which distinguish groups. */
     private ShareName groupName() {
         return isShared() && constraint instanceof Constraint.TestedAtEdge tested
                 ? new ShareName(share.value() + "~" + tested.digest())
                 : share;
     }
 
-    /** The handle by which deliveries name it: that of its neighborhood, or of its group. */
+    /** The number by which deliveries refer to this subscription: the handle of its group or of its neighborhood. */
     public long handle() {
         return isShared() ? group().handle() : neighborhood().handle();
     }
 
-    /** Whether both get the same deliveries, because they have the neighborhood, or the group, in common. */
+    /**
+     * Whether two subscriptions get the same deliveries, because they have the neighborhood, or the group, in common.
+     */
     boolean isServedAs(Subscription other) {
         return neighborhood().equals(other.neighborhood())
                 && groupName().equals(other.groupName())
                 && (!isShared() || topicFilter.equals(other.topicFilter));
     }
 
-    /** What this edge asks of the resolver so that the subscription is served. */
+    /** The interest that an edge must hold to receive the publications for this subscription. */
     public Interest interest(EdgeId edge) {
         return new Interest(neighborhood(), topicFilter, groupName(), edge);
     }
 
-    /** Whether its region changes with the area of its geofence. */
+    /** Whether the subscription must change its region when the area of its geofence moves. */
     boolean changesRegion() {
         return constraint.hasChangingArea()
                 && neighborhood().isRegion()
@@ -144,7 +146,7 @@ public record Subscription(
                 && constraint.detection() == null;
     }
 
-    /** The same, routed by the region of this area; by none that has a location if it is null. */
+    /** Returns a copy that is routed by the region of the area, or by {@link Region#NOWHERE} if the area is null. */
     Subscription routedFor(@Nullable Area area) {
         Region region = area == null ? Region.NOWHERE : Region.of(area);
         return constraint instanceof Constraint.TestedAtEdge tested

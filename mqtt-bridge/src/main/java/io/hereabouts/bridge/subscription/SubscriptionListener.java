@@ -3,17 +3,17 @@ package io.hereabouts.bridge.subscription;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A feature that acts on new subscriptions. Listeners are called on the edge's thread, in the order of their list. */
+/** A feature that acts on new subscriptions. Listeners are called on the edge loop, in the order of their list. */
 public interface SubscriptionListener {
 
     /**
-     * The subscription is served from now on. Not called for one that is restored.
+     * Called when a subscription has become active, but not when it is restored with its session.
      *
-     * @param replaced the one with the same key that it replaces
+     * @param replaced the previous subscription with the same key; null if there was none
      * @param afterSuback runs a task when the SUBACK is sent, unless the subscription has ended by then
      */
     void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback);
 
-    /** The tasks that follow one SUBACK have run. */
+    /** Called after all {@code afterSuback} tasks of one SUBSCRIBE have run. */
     default void acknowledged() {}
 }

@@ -18,22 +18,24 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Executes SUBSCRIBE, UNSUBSCRIBE and moves on the edge's thread. Thread-safe, unless a method says otherwise; nothing
- * blocks. */
+/**
+ * Executes SUBSCRIBE packets, UNSUBSCRIBE packets and changes of location on the edge loop. Thread-safe, unless a
+ * method says otherwise. No method blocks.
+ */
 public final class SubscriptionService {
 
     /** Each change of a neighborhood's status is compared with each of the client's topic filters for such topics. */
     private static final int MAX_DOLLAR_FILTERS = 100;
 
-    /** The sessions that subscriptions belong to. Called on the edge's thread. */
+    /** The sessions that subscriptions belong to. Called on the edge loop. */
     public interface Storage {
         /** Whether this is the number of the client's present connection. */
         boolean isCurrent(String client, long connection);
 
-        /** Whether anything of the client's session outlives its connection, be it only a will. */
+        /** Whether any part of the client's session outlives its connection, even if that is only a will. */
         boolean isPersistent(String client);
 
-        /** Completes when Kafka has the client's session as it is now, or does not answer in time. */
+        /** Stores the client's session. The result completes when Kafka has acknowledged it, or after a timeout. */
         CompletableFuture<Void> store(String client);
     }
 
@@ -43,7 +45,7 @@ public final class SubscriptionService {
     private final List<SubscriptionListener> listeners;
     private final RegionChanges regions;
 
-    /** The clients whose locations have changed since their sessions were last stored for that. */
+    /** The clients that have moved since {@link #storeLocations} last ran. */
     private final Set<String> moved = new HashSet<>();
 
     public SubscriptionService(
@@ -52,7 +54,7 @@ public final class SubscriptionService {
         this.runtime = runtime;
         this.subscriptions = subscriptions;
         this.listeners = List.copyOf(listeners);
-        // before the publisher's acknowledgement times out
+        // A change of region gets half of the publish timeout, so that it fails before the PUBACK of the move does.
         this.regions = new RegionChanges(
                 subscriptions,
                 sessions,
@@ -70,16 +72,17 @@ public final class SubscriptionService {
         runtime.sampledGauge("hereabouts.edge.subscription.bytes", subscriptions.table()::bytes);
     }
 
-    /** What the edge serves. For the edge's thread. */
+    /** The active subscriptions. The table may be used only on the edge loop. */
     public SubscriptionTable table() {
         return subscriptions.table();
     }
 
     /**
-     * Sets the location of a client; it is stored with its session within a second. For the edge's thread.
+     * Sets the location of a client. The location is stored with the session within a second. Must be called on the
+     * edge loop.
      *
-     * @param location null clears it
-     * @param durable whether to store it at once, and wait for that
+     * @param location null to clear the location
+     * @param durable whether to store the session at once, and wait for that
      * @return completes when the client's {@code AROUND} geofences are active there; fails if that takes too long
      */
     public CompletableFuture<Void> move(
@@ -105,10 +108,10 @@ public final class SubscriptionService {
     }
 
     /**
-     * A resolver has sent the area of an {@code ENTITY} geofence or a moving stage, if the neighborhood has one. For
-     * the edge's thread, before the request is answered.
+     * Applies the area that a resolver has sent for an {@code ENTITY} geofence or a moving stage. Must be called on the
+     * edge loop, before the answer is passed to {@link Subscriptions#resolved}.
      *
-     * @param area null if the entity is gone or no area
+     * @param area null if the entity was deleted or is not an area
      */
     public void resolved(NeighborhoodId neighborhood, @Nullable Area area) {
         if (subscriptions.wantsArea(neighborhood)) {
@@ -217,9 +220,9 @@ public final class SubscriptionService {
     }
 
     /**
-     * Gives a subscription another constraint of the same name, as a SUBSCRIBE would; its client may be offline. For
-     * the edge's thread, where the result completes, too. Changes nothing if the subscription is replaced or removed
-     * first.
+     * Gives a subscription another constraint of the same name, as a SUBSCRIBE would; its client may be offline. Must
+     * be called on the edge loop, where the result completes, too. Changes nothing if the subscription is replaced or
+     * removed first.
      */
     public CompletableFuture<Verdict> replace(Subscription served, Constraint wanted) {
         Attempt attempt = begin(served.with(wanted));
@@ -233,7 +236,7 @@ public final class SubscriptionService {
         return done;
     }
 
-    /** Makes a subscription match nothing, at once. For the edge's thread. */
+    /** Makes a subscription match nothing, with immediate effect. Must be called on the edge loop. */
     public void suspend(Subscription served) {
         subscriptions.restore(
                 served.with(new Constraint.Suspended(((Constraint.Named) served.constraint()).id())), runtime.now());
@@ -241,9 +244,10 @@ public final class SubscriptionService {
     }
 
     /**
-     * Removes subscriptions of a client, and stores its session; completes with those that it had.
+     * Removes subscriptions of a client, and stores its session.
      *
-     * @param names only those with one of these {@linkplain Constraint#name names}; all if empty
+     * @param names restricts the removal to subscriptions with these names; an empty list sets no restriction
+     * @return completes with the subscriptions that were removed
      */
     public CompletableFuture<List<Subscription>> unsubscribe(
             String client, long connection, List<String> topicFilters, List<String> names) {

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects the edge's {@link Subscriptions} to Kafka: retries what is unanswered, and withdraws what an earlier run has
- * left. Owned by the edge's thread once constructed.
+ * Connects the edge's {@link Subscriptions} to Kafka. It retries unanswered requests, and withdraws the interests that
+ * an earlier run has left behind. After its construction, it is confined to the edge loop.
  */
 public final class SubscriptionStore {
 
@@ -61,8 +61,9 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Withdraws the interests of an earlier run that no restored session holds. Routers would choose this edge for their
-     * groups while the broker is still starting. Not for the edge's thread.
+     * Withdraws the interests of an earlier run that no restored session holds. Otherwise routers would keep choosing
+     * this edge for shared subscription groups that have no member here. This method blocks on Kafka, so it must not
+     * run on the edge loop.
      */
     public void withdrawStale() {
         EdgeConfig config = runtime.config();
@@ -74,7 +75,7 @@ public final class SubscriptionStore {
         try {
             Interest interest = Keys.parseInterest(stored.key().array());
             if (interest.isShared()) {
-                // routers may go on choosing this edge for a while
+                // Routers may go on choosing this edge for a while, and those deliveries must be rerouted.
                 subscriptions.expect(interest.group());
             }
             if (!subscriptions.holds(interest)) {

@@ -27,9 +27,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The active subscriptions of this edge, by client and by what a delivery names: handle, topic name and location. It
- * also has the present areas of their geofences. Finding the candidates for a delivery takes time in proportion to
- * their number. Owned by one thread.
+ * The active subscriptions of this edge, with the current areas of their geofences. They are indexed by client, and by
+ * the handle, topic name and location of a delivery. Finding the candidates for a delivery takes time in proportion to
+ * their number. Confined to the edge loop.
  */
 public final class SubscriptionTable {
 
@@ -38,7 +38,7 @@ public final class SubscriptionTable {
      */
     public interface DetectionListener {
 
-        /** It is new, replaces one with its key, or has another area, which may be none. */
+        /** Called when a subscription is added or replaced, or its area changes. The area is null if it is unknown. */
         void put(Subscription subscription, @Nullable Area area);
 
         void removed(Subscription subscription);
@@ -51,7 +51,7 @@ public final class SubscriptionTable {
 
     private final Map<String, Set<Subscription>> unrouted = new HashMap<>();
 
-    /** Those whose geofence follows their client, and those whose area the resolver sends. */
+    /** The subscriptions with an {@code AROUND} geofence, by client id. */
     private final Map<String, Set<Subscription>> around = new HashMap<>();
 
     private final Map<NeighborhoodId, Set<Subscription>> ofResolvedArea = new HashMap<>();
@@ -64,7 +64,7 @@ public final class SubscriptionTable {
     /** The user who is charged for a resolved area: the first who has asked for it. */
     private final Map<NeighborhoodId, String> areaUsers = new HashMap<>();
 
-    /** By client, the memory of its subscriptions. */
+    /** The memory of each client's subscriptions, in bytes. */
     private final Map<String, Long> bytesOf = new HashMap<>();
 
     private final List<DetectionListener> listeners = new ArrayList<>(1);
@@ -86,7 +86,7 @@ public final class SubscriptionTable {
         this.handles = handles;
     }
 
-    /** To be called before the first subscription is added. */
+    /** Adds a listener. Must be called before the first subscription is added. */
     public void addListener(DetectionListener listener) {
         listeners.add(listener);
     }
@@ -99,7 +99,7 @@ public final class SubscriptionTable {
         }
     }
 
-    /** Adds the subscription; returns the one with the same key that it replaces. */
+    /** Adds a subscription. Returns the subscription with the same key that it replaces, if any. */
     public @Nullable Subscription put(Subscription subscription) {
         Subscription.Key key = subscription.key();
         Subscription previous = byClient.computeIfAbsent(subscription.client(), c -> new LinkedHashMap<>())
@@ -137,7 +137,6 @@ public final class SubscriptionTable {
         return previous;
     }
 
-    /** The subscription with this key. */
     public @Nullable Subscription get(Subscription.Key key) {
         Map<Subscription.Key, Subscription> ofClient = byClient.get(key.client());
         return ofClient == null ? null : ofClient.get(key);
@@ -159,15 +158,15 @@ public final class SubscriptionTable {
         return removed;
     }
 
-    /** The client's subscriptions, oldest first; a copy. */
+    /** Returns a copy of the client's subscriptions, oldest first. */
     public List<Subscription> ofClient(String client) {
         Map<Subscription.Key, Subscription> ofClient = byClient.get(client);
         return ofClient == null ? List.of() : List.copyOf(ofClient.values());
     }
 
     /**
-     * Whether deliveries for it could not be distinguished from those for others, because another neighborhood or group
-     * has the same handle, by chance or on purpose.
+     * Whether another neighborhood or group has the same handle as this subscription, by chance or by an attack. Their
+     * deliveries could then not be told apart.
      */
     boolean isAmbiguous(Subscription subscription) {
         OfHandle ofHandle = byHandle.get(handles.applyAsLong(subscription));
@@ -180,8 +179,8 @@ public final class SubscriptionTable {
     }
 
     /**
-     * Visits every subscription to the neighborhood or of the group with this handle whose topic filter matches the
-     * topic name, unless it has a geofence that is far from the location.
+     * Visits the subscriptions with this handle whose topic filter matches the topic name. Subscriptions whose geofence
+     * is far from the location are skipped; the caller must still test the other geofences exactly.
      */
     public void forEachCandidate(long handle, String topic, @Nullable Location location, Consumer<Subscription> each) {
         OfHandle ofHandle = byHandle.get(handle);
@@ -211,14 +210,14 @@ public final class SubscriptionTable {
         return Collections.unmodifiableSet(fieldEdges);
     }
 
-    /** Where the clients are. After a change there, {@link #moved} has to be called. */
+    /** The locations of the clients. After changing a location, call {@link #moved}. */
     public ClientLocations locations() {
         return locations;
     }
 
     /**
-     * Where its geofence and its moving stage both hold at present; null if it has neither, or if one of them has
-     * nothing to follow.
+     * Returns the area that both the geofence and the moving stage of a subscription cover now. Returns null if the
+     * subscription has neither, or if the area of one of them is unknown.
      */
     public @Nullable Area areaOf(Subscription subscription) {
         Constraint constraint = subscription.constraint();
@@ -238,7 +237,7 @@ public final class SubscriptionTable {
         return resolvedAreas.get(id);
     }
 
-    /** The present area of its geofence; null if it has no geofence, or that has nothing to follow. */
+    /** Returns the current area of a subscription's geofence; null if it has no geofence, or the area is unknown. */
     public @Nullable Area geofenceOf(Subscription subscription) {
         Geofence geofence = subscription.constraint().geofence();
         if (geofence instanceof Geofence.Around circle) {
@@ -248,12 +247,12 @@ public final class SubscriptionTable {
         return geofence instanceof Geofence.OfEntity of ? resolvedArea(of.id()) : (Area) geofence;
     }
 
-    /** The client's location has changed; returns the subscriptions that have followed it. */
+    /** Updates the index after a client has moved. Returns the subscriptions whose area depends on its location. */
     public List<Subscription> moved(String client) {
         return reindex(around.getOrDefault(client, Set.of()));
     }
 
-    /** The resolver has sent another area, or none; returns the subscriptions that have followed it. */
+    /** Sets or clears an area from the resolver. Returns the subscriptions whose area has changed as a result. */
     List<Subscription> changed(NeighborhoodId id, @Nullable Area area) {
         if (Objects.equals(area, resolvedArea(id))) {
             return List.of();
@@ -273,7 +272,7 @@ public final class SubscriptionTable {
         return List.copyOf(followers);
     }
 
-    /** Forgets the resolved areas that nobody follows any more. */
+    /** Discards the resolved areas that are no longer wanted. */
     void retainAreas(Predicate<NeighborhoodId> wanted) {
         resolvedAreas.keySet().stream().filter(wanted.negate()).toList().forEach(id -> changed(id, null));
         areaUsers.keySet().removeIf(wanted.negate());
@@ -287,12 +286,12 @@ public final class SubscriptionTable {
         }
     }
 
-    /** About how much memory the subscriptions of all clients take. */
+    /** The estimated memory of all subscriptions, in bytes. */
     long bytes() {
         return memory.used();
     }
 
-    /** About how much memory one client's subscriptions take; 0 if the client has none. */
+    /** The estimated memory of one client's subscriptions, in bytes. */
     long bytes(String client) {
         return bytesOf.getOrDefault(client, 0L);
     }
@@ -303,7 +302,6 @@ public final class SubscriptionTable {
         bytesOf.merge(subscription.client(), delta, (a, b) -> a + b == 0 ? null : a + b);
     }
 
-    /** Visits all subscriptions. */
     public void forEach(Consumer<Subscription> each) {
         byClient.values().forEach(ofClient -> ofClient.values().forEach(each));
     }
@@ -363,7 +361,7 @@ public final class SubscriptionTable {
             index(subscription, area);
         }
 
-        /** True if nothing is left. */
+        /** Removes a subscription, and returns true if it was the last one. */
         boolean remove(Subscription subscription) {
             all.remove(subscription);
             unindex(subscription);

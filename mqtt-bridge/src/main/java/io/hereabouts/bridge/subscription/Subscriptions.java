@@ -24,19 +24,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes subscriptions active, and replaces an old one only when the new one is ready. The steps of a SUBSCRIBE are:
- * interest requested → resolved, and applied by every partition that the resolver named →
- * served in place of the old one, whose interest is released. If a step fails, those before it are rolled
- * back, so that a refused replacement leaves the old subscription whole.
+ * Activates subscriptions. A SUBSCRIBE first requests an interest. When the resolver has answered and the routers have
+ * applied the interest, the subscription replaces the old subscription with the same key, whose interest is then
+ * released. If a step fails, the earlier steps are rolled back, so a refused replacement leaves the old subscription
+ * intact.
  *
- * <p>A session that is catching up gets no new interest before it has: its old edge has nothing for that one, and its
- * watermarks would drop what this edge has.
+ * <p>A subscription with a new interest waits until its session has caught up. The session's previous edge has no
+ * deliveries for that interest, and the session's watermarks would drop the deliveries that this edge has.
  *
- * <p>Has no I/O: side effects go to {@link Requests}, time is an argument in milliseconds. Owned by one thread.
+ * <p>This class does no I/O: side effects go to {@link Requests}, and time is an argument in milliseconds. Confined to
+ * the edge loop.
  */
 public final class Subscriptions {
 
-    /** Where interests go; they must arrive in order, and are retried by the receiver until they have. */
+    /** Sends requests to the resolvers. An implementation must keep their order, and retry failed writes. */
     public interface Requests {
         /** @param user the user whose SUBSCRIBE has caused the request; null if there is none */
         void request(Interest interest, String descriptor, long requestId, @Nullable String user);
@@ -44,7 +45,7 @@ public final class Subscriptions {
         void withdraw(Interest interest);
     }
 
-    /** Memory for the subscriptions of one client, and of all. */
+    /** The limit on the memory of one client's subscriptions. */
     private static final long MAX_CLIENT_BYTES = 32L << 20;
 
     static final long MAX_BYTES = 256L << 20;
@@ -57,7 +58,7 @@ public final class Subscriptions {
     /** Visible to tests. */
     final AppliedPositions applied = new AppliedPositions();
 
-    /** Subscriptions whose region may not hold their area, while nobody is changing it. */
+    /** The subscriptions whose area may have left their region, and for which no change of region is under way. */
     final Set<Subscription.Key> misrouted = new HashSet<>();
 
     private final Interests interests;
@@ -68,9 +69,9 @@ public final class Subscriptions {
     private final Set<Interest> held = new LinkedHashSet<>();
 
     /**
-     * @param generations of the filters in which an interest has to be active
+     * @param generations the generations in which an interest has to be active
      * @param retryMillis how long an unanswered interest waits before it is retried
-     * @param firstRequestId request ids grow from here; must not repeat those of an earlier run of this edge
+     * @param firstRequestId the start of the request ids, which must differ from those of earlier runs of this edge
      */
     public Subscriptions(
             EdgeId edge,
@@ -90,7 +91,7 @@ public final class Subscriptions {
     /**
      * Begins to make a subscription active.
      *
-     * @param timeoutMillis after which the subscription is refused
+     * @param timeoutMillis the time after which the subscription is refused
      */
     public PendingSubscription begin(
             Subscription wanted, long now, long timeoutMillis, PendingSubscription.Outcome outcome) {
@@ -112,7 +113,7 @@ public final class Subscriptions {
         return pendingSubscription;
     }
 
-    /** Asks for the {@linkplain Constraint#resolvedAreas areas} one after the other, and then for publications. */
+    /** Requests the areas that the resolver must send, one at a time, and then the interest in publications. */
     private void awaitAreas(
             PendingSubscription pendingSubscription, Iterator<Map.Entry<NeighborhoodId, String>> areas, long now) {
         if (!areas.hasNext()) {
@@ -152,7 +153,7 @@ public final class Subscriptions {
         if (more <= 0) {
             return Optional.empty();
         }
-        // the topic filters of one SUBSCRIBE are pending together
+        // Pending subscriptions count too, because all topic filters of one SUBSCRIBE are pending together.
         long own = more + table.bytes(wanted.client()) + pendingBytes.getOrDefault(wanted.client(), 0L);
         if (own > MAX_CLIENT_BYTES) {
             return Optional.of("the client's subscriptions would take more than " + (MAX_CLIENT_BYTES >> 20) + " MiB");
@@ -164,7 +165,7 @@ public final class Subscriptions {
         return Optional.empty();
     }
 
-    /** Asks for the interest by which publications come. */
+    /** Requests the interest that makes routers send the subscription's publications to this edge. */
     private void route(PendingSubscription pendingSubscription, long now) {
         if (pendingSubscription.wanted.changesRegion()) {
             pendingSubscription.wanted = pendingSubscription.wanted.routedFor(table.areaOf(pendingSubscription.wanted));
@@ -226,7 +227,7 @@ public final class Subscriptions {
     /**
      * Serves a subscription that is ready, in place of the one with the same key.
      *
-     * @return false if it was taken back meanwhile
+     * @return false if the subscription was refused or aborted
      */
     public boolean commit(PendingSubscription pendingSubscription) {
         if (pendingSubscription.state != State.READY) {
@@ -245,8 +246,8 @@ public final class Subscriptions {
     }
 
     /**
-     * Takes everything back that {@link #begin} did, unless the subscription was refused or committed. If the outcome
-     * is still open, it is refused.
+     * Rolls back {@link #begin}, unless the subscription is already refused or committed. An outcome that has not been
+     * notified yet is told of a refusal.
      */
     public void abort(PendingSubscription pendingSubscription, String reason) {
         if (pendingSubscription.state != State.DONE) {
@@ -291,7 +292,7 @@ public final class Subscriptions {
                 .allMatch(subscription -> interests.isSettled(subscription.interest(edge)));
     }
 
-    /** The same for its subscriptions whose topic filter matches the topic name. */
+    /** Whether the interest of each of the client's subscriptions that match the topic name is active or refused. */
     public boolean areSettled(String client, String topic) {
         return table.ofClient(client).stream()
                 .filter(subscription -> subscription.topicFilter().matches(topic))
@@ -304,12 +305,12 @@ public final class Subscriptions {
                 .allMatch(id -> table.resolvedArea(id) != null || interests.isSettled(areaInterest(id)));
     }
 
-    /** Whether an area of this neighborhood would be of use. */
+    /** Whether a subscription, active or pending, needs the area with this id. */
     boolean wantsArea(NeighborhoodId id) {
         return interests.contains(areaInterest(id));
     }
 
-    /** Whether the interest is held or asked for. */
+    /** Whether the interest has a holder, even if it is not active yet. */
     boolean holds(Interest interest) {
         return interests.contains(interest);
     }
@@ -339,12 +340,12 @@ public final class Subscriptions {
         }
     }
 
-    /** An interest was withdrawn by somebody else: it is asked for anew. False if nothing here needs it. */
+    /** Requests an interest again that another process has withdrawn. Returns false if the edge no longer needs it. */
     public boolean renew(Interest interest, long now) {
         return interests.renew(interest, now);
     }
 
-    /** Removes subscriptions and what they held; returns those that there were. */
+    /** Removes subscriptions, and releases their interests. Returns the subscriptions that existed. */
     public List<Subscription> remove(Collection<Subscription.Key> keys) {
         List<Subscription> removed = new ArrayList<>();
         for (Subscription.Key key : keys) {
@@ -357,13 +358,13 @@ public final class Subscriptions {
         return removed;
     }
 
-    /** The client's session has ended: nothing of it stays. Returns the subscriptions that it had. */
+    /** Removes the active and pending subscriptions of a session that has ended. Returns the active ones. */
     public List<Subscription> removeClient(String client) {
         abortAllOf(client);
         return remove(table.ofClient(client).stream().map(Subscription::key).toList());
     }
 
-    /** The client's connection is gone: what was pending is taken back. */
+    /** Aborts the pending subscriptions of a client whose connection has ended. */
     public void abortAllOf(String client) {
         for (PendingSubscription pendingSubscription : List.copyOf(pending)) {
             if (pendingSubscription.client().equals(client)) {
@@ -372,17 +373,17 @@ public final class Subscriptions {
         }
     }
 
-    /** From now on an interest has to be active in these generations of the filters. */
+    /** Sets the generations in which every interest must be active. */
     public void generations(List<Integer> wanted, long now) {
         interests.generations(wanted, now);
     }
 
-    /** Whether all that is active in the other generations is active in this one, too. */
+    /** Whether every interest that is active in all other generations is also active in this generation. */
     public boolean areActiveIn(int generation) {
         return interests.areActiveIn(generation);
     }
 
-    /** The resolver of a generation has answered; positions as (partition, offset). */
+    /** Processes a resolver's answer. For each partition, {@code positions} has the offset that routers must apply. */
     public void resolved(
             long requestId, int generation, ReasonCode reasonCode, String reason, Map<Integer, Long> positions) {
         interests.resolved(
@@ -395,12 +396,12 @@ public final class Subscriptions {
                         .toList());
     }
 
-    /** {@link AppliedPositions} has moved. */
+    /** Activates the interests that routers have now applied. */
     public void appliedMoved() {
         interests.appliedMoved();
     }
 
-    /** Retries requests, and ends the wait of what has timed out. */
+    /** Retries overdue requests, and refuses the pending subscriptions that have timed out. */
     public void tick(long now) {
         interests.tick(now);
         for (PendingSubscription pendingSubscription : List.copyOf(pending)) {
@@ -425,7 +426,7 @@ public final class Subscriptions {
         return edge;
     }
 
-    /** What is being served. */
+    /** The active subscriptions. */
     public SubscriptionTable table() {
         return table;
     }
@@ -436,17 +437,17 @@ public final class Subscriptions {
         }
     }
 
-    /** Deliveries may come for this group, although it has no member here. */
+    /** Remembers a group for which deliveries may arrive although it has no member on this edge. */
     public void expect(Group group) {
         groups.add(group);
     }
 
-    /** Whether deliveries may be for any group. */
+    /** Whether deliveries may arrive for any shared subscription group. */
     public boolean hasGroups() {
         return !groups.isEmpty();
     }
 
-    /** The group with this handle, if deliveries may come for one. */
+    /** Returns the group with this handle; null if the edge expects no deliveries for such a group. */
     public @Nullable Group group(long handle) {
         return groups.get(handle);
     }
@@ -466,15 +467,12 @@ public final class Subscriptions {
         return interests.size();
     }
 
-    /** How many of them the resolver or a router has yet to confirm. */
+    /** The number of interests that the resolver or a router has yet to confirm. */
     public int waitingInterests() {
         return interests.waiting();
     }
 
-    /**
-     * What the interest of a subscription that is served waits for, in words; "nothing" if all partitions have applied
-     * it.
-     */
+    /** Describes why the interest of a subscription is not active yet. Returns "nothing" if it is active. */
     public String waitingFor(Subscription subscription) {
         return interests.waitingFor(subscription.interest(edge));
     }
@@ -485,7 +483,9 @@ public final class Subscriptions {
     }
 
     /**
-     * A router has applied the filters up to the offset; {@link #appliedMoved} has to follow. False if it is fenced.
+     * Records that a router has applied the filters up to the offset. Call {@link #appliedMoved} afterwards.
+     *
+     * @return false if the router is fenced
      */
     public boolean applied(int generation, int partition, long owner, long offset) {
         return applied.applied(generation, partition, owner, offset);

@@ -14,8 +14,8 @@ public final class SystemTopics {
     public static final String STATUS = ROOT + "neighborhoods/";
 
     /**
-     * A topic filter on which nobody publishes, for neighborhoods that the edge wants to know but not to get
-     * publications for.
+     * A topic filter that no publication matches. An edge uses it to have a neighborhood resolved without receiving
+     * publications for it.
      */
     public static final TopicFilter ACCESS = TopicFilter.parse(ROOT + "access");
 
@@ -27,8 +27,8 @@ public final class SystemTopics {
     }
 
     /**
-     * The topic on which the client that chose this neighborhood-id receives the status of the neighborhood. What a
-     * topic name cannot have, and {@code %}, is percent-encoded.
+     * The topic on which the client that chose this neighborhood-id receives the status of the neighborhood. The
+     * characters {@code +}, {@code #} and {@code %} are percent-encoded.
      */
     public static String status(String neighborhoodId) {
         return STATUS + neighborhoodId.replace("%", "%25").replace("+", "%2B").replace("#", "%23");

@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects interests of this edge that are withdrawn in the Kafka topic {@code interests}, be it by the edge itself or
- * by a zombie process with its id. Follows the topic on a thread of its own, from where it ended at the start. Safe for
- * any thread to ask.
+ * Detects withdrawals of this edge's interests in the Kafka topic {@code interests}. They come from the edge itself, or
+ * from a zombie process with the same edge id. The reader follows the topic on its own thread. Thread-safe.
  */
 final class WithdrawnInterestReader {
 
@@ -62,8 +61,8 @@ final class WithdrawnInterestReader {
     }
 
     /**
-     * The interests that were withdrawn already when this was last asked, and still are; each is returned once. What
-     * the edge itself has asked for in between has been read by then.
+     * Returns the interests that were already withdrawn at the previous call, and still are. Each is returned once. The
+     * delay of one call gives the reader time to see a new request that the edge itself has written.
      */
     public synchronized Set<Interest> stillWithdrawn() {
         Set<Interest> still = new HashSet<>(withdrawn);
