@@ -233,6 +233,7 @@ class OneBrokerIT {
 
         await().untilAsserted(() ->
                 assertThat(List.of(here.payloads(), there.payloads())).containsOnly(List.of("retained", "up", "down")));
+        assertThat(edges.count("hereabouts.edge.dropped", "reason", "refused")).isZero();
     }
 
     /** A connected client of either MQTT version, with a persistent session and a will. Each version has its own topics. */

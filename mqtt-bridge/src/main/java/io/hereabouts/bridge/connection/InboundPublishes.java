@@ -20,6 +20,9 @@ final class InboundPublishes implements PublishIntake {
 
     private static final Logger LOG = LoggerFactory.getLogger(InboundPublishes.class);
 
+    /** A Mosquitto bridge reports its state here at each connect. That is ignored, and does not count as a loss. */
+    private static final String BRIDGE_STATE = "$SYS/broker/connection/";
+
     private final Client client;
     private final PublicationReader reader;
     private final Publishing publishing;
@@ -54,6 +57,9 @@ final class InboundPublishes implements PublishIntake {
                 message.qos() == 2 ? received.duplicate(packetId) : Optional.empty();
         if (original.isPresent()) {
             return original.get();
+        }
+        if (message.topic().startsWith(BRIDGE_STATE)) {
+            return CompletableFuture.completedFuture(null);
         }
         try {
             return message.topic().equals(ConnectionLocation.TOPIC)
