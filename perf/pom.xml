@@ -69,11 +69,6 @@
       <artifactId>commons-math3</artifactId>
     </dependency>
     <dependency>
-      <!-- a context in which a state store runs without a topology -->
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-streams-test-utils</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.knowm.xchart</groupId>
       <artifactId>xchart</artifactId>
     </dependency>

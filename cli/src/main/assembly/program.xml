@@ -18,7 +18,6 @@
         <exclude>org.knowm.xchart:*</exclude>
         <exclude>de.erichseifert.vectorgraphics2d:*</exclude>
         <exclude>org.apache.commons:commons-math3</exclude>
-        <exclude>org.apache.kafka:kafka-streams-test-utils</exclude>
       </excludes>
     </dependencySet>
     <dependencySet>
@@ -30,7 +29,6 @@
         <include>org.knowm.xchart:*</include>
         <include>de.erichseifert.vectorgraphics2d:*</include>
         <include>org.apache.commons:commons-math3</include>
-        <include>org.apache.kafka:kafka-streams-test-utils</include>
       </includes>
     </dependencySet>
   </dependencySets>

@@ -8,10 +8,7 @@ import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.PostgisOptions;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.route.TableComparison;
 import io.hereabouts.replay.mqtt.MqttAddress;
-import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.settings.InvalidSettingsException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "alternatives",
         description = {
             "Measures Hereabouts against what could be used instead.",
-            "A topic filter per entity; broadcast with client-side filtering; a PostGIS query per publication; a KTable."
+            "A topic filter per entity; broadcast with client-side filtering; a PostGIS query per publication."
         })
 final class AlternativesBenchmark extends Benchmark {
     private static final int WORKERS = 2;
@@ -60,23 +57,13 @@ final class AlternativesBenchmark extends Benchmark {
     @Range(max = 100_000)
     private int entities = 1_000;
 
-    @Option(names = "--records", description = "publications per round of router and KTable")
-    @Range(min = 1_000, max = 100_000_000)
-    private int records = 200_000;
-
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
-        Optional<KafkaConnection> running;
         try (StackFixture fixture = StackFixture.open(stack, progress)) {
-            running = fixture.isExternal() ? Optional.of(fixture.wiring().kafka()) : Optional.empty();
             Optional<MqttAddress> named = baseline.plain();
             compare(fixture, named.isPresent() ? named.get() : fixture.plainBroker(), result);
-        } catch (InvalidSettingsException e) {
-            throw new MeasurementException("settings", e);
         }
-        new TableComparison(seed, records, load.payload, load.rounds).run(running, progress, result);
-        result.note("CPU and bytes: of the whole machine, and only if all brokers were started for the run")
-                .note("KTable: without topic filters and without MQTT, against the router alone");
+        result.note("CPU and bytes: of the whole machine, and only if all brokers were started for the run");
     }
 
     @SuppressWarnings("try") // the entities and the service only have to exist meanwhile

@@ -13,8 +13,6 @@ import picocli.CommandLine.Command;
             SubscribeBenchmark.class,
             GeofencesBenchmark.class,
             EventsBenchmark.class,
-            DevicesBenchmark.class,
-            ListingBenchmark.class,
             BacklogBenchmark.class,
             ConnectBenchmark.class,
             FloodBenchmark.class,

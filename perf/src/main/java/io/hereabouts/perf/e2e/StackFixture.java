@@ -99,11 +99,6 @@ final class StackFixture implements AutoCloseable {
         return Optional.ofNullable(plain).map(ChildProcess::cpuTime);
     }
 
-    /** The {@code host:port} of the HTTP endpoint of a stack that was started here. */
-    String http() throws InterruptedException {
-        return LOOPBACK + ":" + Objects.requireNonNull(stack).port("http");
-    }
-
     /** The edge to be measured. */
     MqttAddress edge() {
         return edge;

@@ -15,10 +15,6 @@ import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.replay.Mapping;
-import io.hereabouts.runtime.ops.OpsAddress;
-import io.hereabouts.runtime.ops.OpsEndpoint;
-import io.hereabouts.runtime.ops.ProcessHealth;
-import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -58,13 +54,8 @@ enum Component {
     STACK {
         @Override
         Running start(List<String> arguments) throws Exception {
-            Started started = new Started();
-            EmbeddedStack stack = started.add(EmbeddedStack.launch(settings(arguments), new SimpleMeterRegistry()));
-            OpsEndpoint http =
-                    started.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of())));
-            stack.serve(http);
-            return new Running(
-                    started, Map.of("kafka", stack.kafkaServers(), "mqtt", stack.mqttPort(), "http", http.port()));
+            EmbeddedStack stack = EmbeddedStack.launch(settings(arguments), new SimpleMeterRegistry());
+            return new Running(stack, Map.of("kafka", stack.kafkaServers(), "mqtt", stack.mqttPort()));
         }
     },
 

@@ -2,21 +2,34 @@ package io.hereabouts.perf.route;
 
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.router.StreamsSettings;
+import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.streams.AutoOffsetReset;
+import org.apache.kafka.streams.CloseOptions;
+import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.processor.api.ContextualProcessor;
 import org.apache.kafka.streams.processor.api.Record;
 
 /**
  * The baseline cost of Kafka Streams: copies each record of {@code publications} to another Kafka topic, with the
- * router's settings. No state.
+ * router's settings.
  */
-final class IdentityTopology {
+final class IdentityTopology implements Candidate {
 
-    private IdentityTopology() {}
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final String applicationId;
+    private final LongAdder processed;
+    private final KafkaStreams streams;
+
+    private IdentityTopology(String applicationId, LongAdder processed, KafkaStreams streams) {
+        this.applicationId = applicationId;
+        this.processed = processed;
+        this.streams = streams;
+    }
 
     static Candidate start(RouterConfig config, String output) {
         LongAdder processed = new LongAdder();
@@ -31,7 +44,31 @@ final class IdentityTopology {
                         config.topics().publications())
                 .addProcessor("same", () -> new Same(processed), "in")
                 .addSink("out", output, out, out, "same");
-        return StreamsCandidate.start(config, topology, StreamsSettings.of(config), processed, null);
+        KafkaStreams streams = new KafkaStreams(topology, StreamsSettings.of(config));
+        streams.start();
+        return new IdentityTopology(config.applicationId(), processed, streams);
+    }
+
+    @Override
+    public String applicationId() {
+        return applicationId;
+    }
+
+    @Override
+    public long processed() {
+        return processed.sum();
+    }
+
+    @Override
+    public String problem() {
+        KafkaStreams.State now = streams.state();
+        return now.hasStartedOrFinishedShuttingDown() ? "Kafka Streams is " + now : "";
+    }
+
+    @Override
+    public void close() {
+        streams.close(CloseOptions.timeout(CLOSE_TIMEOUT)
+                .withGroupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
     }
 
     private static final class Same extends ContextualProcessor<byte[], byte[], byte[], byte[]> {

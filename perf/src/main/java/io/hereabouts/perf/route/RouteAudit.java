@@ -4,7 +4,6 @@ import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +19,6 @@ final class RouteAudit {
 
     private final ToIntFunction<byte[]> neighborhoodsOfEntity;
     private long copies;
-    private long tableRecords;
     private long deliveries;
     private long duplicates;
     private long wrong;
@@ -33,15 +31,6 @@ final class RouteAudit {
     /** Counts what the identity topology wrote from here to the end. */
     void identity(TopicReader reader, TopicPartition partition, long from) {
         read(reader, partition, from, record -> copies++);
-    }
-
-    /** Counts what the topology with a table wrote from here to the end, with as many neighborhoods as there must be. */
-    void table(TopicReader reader, TopicPartition partition, long from) {
-        read(reader, partition, from, record -> {
-            if (ByteBuffer.wrap(record.value()).getInt() == neighborhoodsOfEntity.applyAsInt(record.key())) {
-                tableRecords++;
-            }
-        });
     }
 
     /** Counts what a router wrote for one edge from here to the end. */
@@ -82,11 +71,6 @@ final class RouteAudit {
     /** Records that the identity topology wrote. */
     long copies() {
         return copies;
-    }
-
-    /** Records that the topology with a table wrote. */
-    long tableRecords() {
-        return tableRecords;
     }
 
     /** Deliveries that the router wrote, duplicates included. */

@@ -17,9 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 
@@ -30,7 +28,6 @@ import org.apache.kafka.common.config.TopicConfig;
 final class RouteFixture implements AutoCloseable {
 
     private static final EdgeId IDENTITY = EdgeId.of("identity");
-    private static final EdgeId TABLE = EdgeId.of("table");
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final RouteWorkload workload;
@@ -44,7 +41,6 @@ final class RouteFixture implements AutoCloseable {
     private final int records;
     private int routerRuns;
     private int identityRuns;
-    private int tableRuns;
 
     private RouteFixture(RouteWorkload workload, RouteCase shape, KafkaFixture kafka) {
         this.workload = workload;
@@ -57,22 +53,14 @@ final class RouteFixture implements AutoCloseable {
         this.reader = TopicReader.open(kafka.connection().consumer("perf-audit"));
     }
 
-    /**
-     * Creates the Kafka topics and writes filters and publications.
-     *
-     * @param withSets also the sets that {@link #table} joins with, first: they must be older than the publications
-     */
-    static RouteFixture write(RouteWorkload workload, RouteCase shape, KafkaFixture kafka, boolean withSets)
+    /** Creates the Kafka topics and writes filters and publications. */
+    static RouteFixture write(RouteWorkload workload, RouteCase shape, KafkaFixture kafka)
             throws InterruptedException, ExecutionException {
         RouteFixture fixture = new RouteFixture(workload, shape, kafka);
         try (TopicAdmin topicAdmin = new TopicAdmin(kafka.connection(), fixture.topics);
                 InputWriter out = new InputWriter(kafka.connection(), fixture.topics)) {
             topicAdmin.create(fixture.specs().toList());
-            RouteInputs inputs = new RouteInputs(workload, shape, out);
-            if (withSets) {
-                inputs.writeSets(fixture.sets());
-            }
-            inputs.write();
+            new RouteInputs(workload, shape, out).write();
             return fixture;
         } catch (RuntimeException | InterruptedException | ExecutionException e) {
             fixture.close();
@@ -114,19 +102,6 @@ final class RouteFixture implements AutoCloseable {
         return figures;
     }
 
-    /** One run of a topology that joins with a table of sets; not for more than one edge. */
-    RouteRound table() throws MeasurementException, InterruptedException {
-        TopicPartition output = new TopicPartition(topics.deliveries(TABLE), 0);
-        long begin = reader.consumer().endOffsets(List.of(output)).getOrDefault(output, 0L);
-        RouteRound figures;
-        try (Candidate table =
-                TableTopology.start(kafka.router(topics, "table-" + tableRuns++), sets(), output.topic())) {
-            figures = RouteRound.measure(table, records, Map.of(output, begin + records), reader.consumer());
-        }
-        audit.table(reader, output, begin);
-        return figures;
-    }
-
     /**
      * Lets a new group begin at the end of {@code filters}. Its router has all of them before its first publication then;
      * otherwise it would load them, and read and answer them all again while publications are measured.
@@ -140,32 +115,6 @@ final class RouteFixture implements AutoCloseable {
         admin.alterConsumerGroupOffsets(config.group(), offsets).all().get();
     }
 
-    /** Bytes in Kafka of the filters that a router reads. */
-    long filterBytes() throws InterruptedException, ExecutionException {
-        return bytes(topics.filters());
-    }
-
-    /** Bytes in Kafka of the sets that {@link #table} reads. */
-    long setBytes() throws InterruptedException, ExecutionException {
-        return bytes(sets());
-    }
-
-    private long bytes(String topic) throws InterruptedException, ExecutionException {
-        long bytes = 0;
-        List<Integer> brokers =
-                admin.describeCluster().nodes().get().stream().map(Node::id).toList();
-        for (Map<String, LogDirDescription> ofBroker :
-                admin.describeLogDirs(brokers).allDescriptions().get().values()) {
-            for (LogDirDescription directory : ofBroker.values()) {
-                bytes += directory.replicaInfos().entrySet().stream()
-                        .filter(replica -> replica.getKey().topic().equals(topic))
-                        .mapToLong(replica -> replica.getValue().size())
-                        .sum();
-            }
-        }
-        return bytes;
-    }
-
     /** Adds the invariants of all runs. */
     void invariants(String name, Result.Builder result) {
         result.invariant(name + ": deliveries", (long) routerRuns * records * shape.fanOut(), audit.deliveries())
@@ -174,26 +123,12 @@ final class RouteFixture implements AutoCloseable {
         if (identityRuns > 0) {
             result.invariant(name + ": copies by identity", (long) identityRuns * records, audit.copies());
         }
-        if (tableRuns > 0) {
-            result.invariant(name + ": correct records by the table", (long) tableRuns * records, audit.tableRecords());
-        }
-    }
-
-    private String sets() {
-        return topics.prefix() + "sets";
     }
 
     private Stream<TopicSpec> specs() {
         return Stream.concat(
-                        Stream.concat(
-                                topics.fixed().stream(),
-                                Stream.of(new TopicSpec(
-                                        sets(),
-                                        workload.partitions(),
-                                        Map.of(
-                                                TopicConfig.CLEANUP_POLICY_CONFIG,
-                                                TopicConfig.CLEANUP_POLICY_COMPACT)))),
-                        Stream.concat(shape.edgeIds().stream(), Stream.of(IDENTITY, TABLE))
+                        topics.fixed().stream(),
+                        Stream.concat(shape.edgeIds().stream(), Stream.of(IDENTITY))
                                 .map(topics::deliveriesOf))
                 .map(spec -> {
                     Map<String, String> settings = new TreeMap<>(spec.settings());

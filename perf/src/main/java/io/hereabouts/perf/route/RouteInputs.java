@@ -3,7 +3,6 @@ package io.hereabouts.perf.route;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -11,17 +10,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** The records of a {@link RouteFixture}. For one thread. */
 record RouteInputs(RouteWorkload workload, RouteCase shape, InputWriter out) {
-    /** Writes, for each entity, the concatenated handles of its neighborhoods. */
-    void writeSets(String topic) {
-        for (int e = 0; e < workload.entities(); e++) {
-            ByteBuffer set = ByteBuffer.allocate(shape.neighborhoodsOfEntity() * Long.BYTES);
-            for (int j = 0; j < shape.neighborhoodsOfEntity(); j++) {
-                set.putLong(neighborhood((e + j) % workload.neighborhoods()).handle());
-            }
-            out.send(out.record(topic, entity(e), set.array()));
-        }
-        out.flush();
-    }
 
     /** Writes filters and publications. */
     void write() {

@@ -108,7 +108,7 @@ final class ScaleBenchmark extends Benchmark {
             for (int size : sizes) {
                 progress.line(dimension + " " + size + ": writing");
                 Step step = steps.apply(size);
-                fixtures.add(RouteFixture.write(step.workload(), step.shape(), kafka, /* withSets= */ false));
+                fixtures.add(RouteFixture.write(step.workload(), step.shape(), kafka));
             }
             List<List<RouteRound>> measured = takeTurns(dimension, sizes, fixtures);
             for (int i = 0; i < fixtures.size(); i++) {

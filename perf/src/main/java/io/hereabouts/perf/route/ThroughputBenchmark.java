@@ -69,7 +69,7 @@ final class ThroughputBenchmark extends Benchmark {
             throws MeasurementException, InterruptedException, ExecutionException {
         progress.line(shape.name() + ": writing " + shape.records(records) + " publications");
         RouteWorkload workload = new RouteWorkload(seed, records, partitions, payload, entities, neighborhoods);
-        try (RouteFixture fixture = RouteFixture.write(workload, shape, kafka, /* withSets= */ false)) {
+        try (RouteFixture fixture = RouteFixture.write(workload, shape, kafka)) {
             RouteRound.Ratios ratios = RouteRound.takeTurns(
                     shape.name(), rounds, "router", fixture::router, "identity", fixture::identity, progress, result);
             if (shape.fanOut() == 1) {

@@ -8,5 +8,5 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         description = "Measures resolving neighborhoods and following changes of the world.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {ResolveBenchmark.class, ChangeBenchmark.class, TilesBenchmark.class})
+        subcommands = {ResolveBenchmark.class, ChangeBenchmark.class})
 public final class WorldModelCommand {}

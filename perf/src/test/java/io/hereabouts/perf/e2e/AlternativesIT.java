@@ -3,7 +3,6 @@ package io.hereabouts.perf.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.perf.Benchmarks;
-import io.hereabouts.perf.harness.Invariant;
 import io.hereabouts.perf.harness.Result;
 import java.nio.file.Path;
 import java.util.Set;
@@ -26,7 +25,7 @@ class AlternativesIT {
 
             result = Benchmarks.run(
                     "e2e alternatives --zones 3 --entities 30 --rate 100 --seconds 1 --warm-up 1"
-                            + " --rounds 1 --window 20 --payload 64 --records 20000",
+                            + " --rounds 1 --window 20 --payload 64",
                     stack.options());
 
             assertThat(stack.deliveries()).isGreaterThan(100);
@@ -35,10 +34,7 @@ class AlternativesIT {
         }
 
         assertThat(result.invariants())
-                .allSatisfy(b -> assertThat(b.actual()).as(b.of()).isEqualTo(b.expected()))
-                .contains(new Invariant("fan-out 1, 10 neighborhoods: deliveries", 2 * 20_000, 2 * 20_000))
-                .contains(new Invariant(
-                        "fan-out 1, 10 neighborhoods: correct records by the table", 2 * 20_000, 2 * 20_000));
+                .allSatisfy(b -> assertThat(b.actual()).as(b.of()).isEqualTo(b.expected()));
         assertThat(result.invariants())
                 .filteredOn(invariant -> invariant.of().endsWith(": copies delivered"))
                 .hasSize(4)

@@ -37,12 +37,12 @@ class RouterBenchmarksIT {
     }
 
     @Test
-    void shouldFindTheSameInTheIndexTheMapAndBothStores() throws Exception {
+    void shouldGetCorrectAnswersFromTheIndex() throws Exception {
         Result result =
                 Benchmarks.run("route index --pairs 20000 --fan-outs 10 --filter-sizes 1000 --rounds 1 --heap 256");
 
-        // the fifth is the index again, asked for entities that are in no neighborhood
-        assertThat(result.invariants()).hasSize(5).allSatisfy(invariant -> assertThat(invariant.actual())
+        // The second run looks up entities that are in no neighborhood.
+        assertThat(result.invariants()).hasSize(2).allSatisfy(invariant -> assertThat(invariant.actual())
                 .as(invariant.of())
                 .isEqualTo(invariant.expected())
                 .isPositive());

@@ -11,7 +11,6 @@ import io.hereabouts.perf.harness.TempDirectory;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.RunResult;
@@ -24,15 +23,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Heap usage and lookup time of one partition's filter index, against other ways to store the same pairs. JMH gives
- * each way and shape a JVM of its own, one after the other.
+ * Heap usage and lookup time of one partition's filter index. JMH measures each shape in a JVM of its own.
  */
-@Command(
-        name = "index",
-        description = {
-            "Measures the filter index of one partition: heap per pair and time per lookup.",
-            "The baselines are a HashMap and Kafka Streams' in-memory and RocksDB stores with the same pairs."
-        })
+@Command(name = "index", description = "Measures the filter index of one partition: heap per pair and time per lookup.")
 public final class IndexBenchmark extends Benchmark {
     private static final int FILTER_SIZE = 1_000;
     private static final int FAN_OUT = 10;
@@ -58,40 +51,24 @@ public final class IndexBenchmark extends Benchmark {
     @Range(max = 100)
     private int rounds = 5;
 
-    @Option(names = "--heap", description = "MiB of heap for the JVM of each candidate")
+    @Option(names = "--heap", description = "MiB of heap for the JVM of each shape")
     @Range(min = 64, max = 1_000_000)
     private int heap = 6_144;
 
-    @Option(names = "--no-stores", description = "skip Kafka Streams' stores, which take most of the time")
-    private boolean noStores;
-
-    @Override
-    protected Map<String, String> parameters() {
-        return Map.of("stores", noStores ? "without" : "with");
-    }
-
-    /** One candidate with one shape. */
     private record Figures(Measurement nanos, Measurement bytes) {}
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
-        result.note("each candidate in a JVM of its own (JMH, one fork); heap is what is used after a full collection;"
+        result.note("each shape in a JVM of its own (JMH, one fork); heap is what is used after a full collection;"
                 + " a lookup of the index matches the topic name, too");
-        List<IndexKind> baselines =
-                noStores ? List.of(IndexKind.MAP) : List.of(IndexKind.MAP, IndexKind.STORE, IndexKind.ROCKS);
         List<IndexShape> shapes = fanOuts.stream()
                 .map(f -> new IndexShape(seed, pairs, f, FILTER_SIZE))
                 .toList();
         for (IndexShape shape : shapes) {
             String name = "fan-out " + shape.fanOut();
-            Figures index = measure(name, IndexKind.INDEX, shape, 0, result);
+            Figures index = measure(name, shape, 0, result);
             if (shape.fanOut() >= FAN_OUT) {
                 result.target(Target.atMost(MAX_BYTES_PER_PAIR, index.bytes()));
-            }
-            for (IndexKind other : baselines) {
-                Measurement nanos = measure(name, other, shape, 0, result).nanos();
-                result.figure(
-                        Measurement.ratio(name + ": lookup, FilterIndex ÷ " + other.title(), index.nanos(), nanos));
             }
         }
         Measurement first = null;
@@ -101,7 +78,7 @@ public final class IndexBenchmark extends Benchmark {
                 continue;
             }
             String name = String.format(Locale.ROOT, "neighborhoods of %,d", size);
-            Figures index = measure(name, IndexKind.INDEX, shape, 0, result);
+            Figures index = measure(name, shape, 0, result);
             result.target(Target.atMost(MAX_BYTES_PER_PAIR, index.bytes()));
             if (first == null) {
                 first = index.nanos();
@@ -110,15 +87,15 @@ public final class IndexBenchmark extends Benchmark {
                 result.figure(ratio).target(Target.atMost(FLAT, ratio));
             }
         }
-        measure("entities in no neighborhood", IndexKind.INDEX, shapes.get(0), 100, result);
+        measure("entities in no neighborhood", shapes.get(0), 100, result);
     }
 
-    private Figures measure(String name, IndexKind kind, IndexShape shape, int missPercent, Result.Builder result)
+    private Figures measure(String name, IndexShape shape, int missPercent, Result.Builder result)
             throws MeasurementException, InterruptedException {
-        progress.line(name + ": " + kind.title());
-        String title = name + ": " + kind.title();
+        progress.line(name);
+        String title = name + ": FilterIndex";
         try (TempDirectory directory = TempDirectory.create()) {
-            RunResult run = run(kind, shape, missPercent, directory);
+            RunResult run = run(shape, missPercent, directory);
             IndexStats stats = IndexStats.read(directory.path());
             double added = stats.pairs();
             Figures figures = new Figures(
@@ -127,13 +104,8 @@ public final class IndexBenchmark extends Benchmark {
             List<Double> cpu = stats.cpuNanos();
             result.figure(new Measurement(title + ", lookup, CPU", "ns", cpu.subList(rounds, 2 * rounds)));
             result.figure(figures.nanos()).figure(figures.bytes());
-            if (stats.gauge() != IndexCandidate.NO_GAUGE) {
-                result.figure(
-                        Measurement.single(title + ", heapBytes() ÷ heap", "×", (double) stats.gauge() / stats.heap()));
-            }
-            if (stats.outside() > 0) {
-                result.figure(Measurement.single(title + ", files per pair", "bytes", stats.outside() / added));
-            }
+            result.figure(
+                    Measurement.single(title + ", heapBytes() ÷ heap", "×", (double) stats.gauge() / stats.heap()));
             result.figure(Measurement.single(title + ", filled at", "pairs/s", added / stats.fillSeconds()));
             result.invariant(title + ", correct answers", stats.checked(), stats.right());
             return figures;
@@ -148,11 +120,10 @@ public final class IndexBenchmark extends Benchmark {
                 .toList();
     }
 
-    private RunResult run(IndexKind kind, IndexShape shape, int missPercent, TempDirectory directory)
+    private RunResult run(IndexShape shape, int missPercent, TempDirectory directory)
             throws MeasurementException, InterruptedException {
         OptionsBuilder options = new OptionsBuilder();
         options.include(IndexLookup.class.getName() + ".lookup")
-                .param("kind", kind.name())
                 .param("seed", String.valueOf(shape.seed()))
                 .param("pairs", String.valueOf(shape.pairs()))
                 .param("fanOut", String.valueOf(shape.fanOut()))

@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * The JMH benchmark, in a JVM of its own: fills one {@link IndexKind} with one {@link IndexShape}, measures its heap,
+ * The JMH benchmark, in a JVM of its own: fills a filter index with one {@link IndexShape}, measures its heap,
  * and looks up random entities. The heap usage goes to a file, see {@link IndexStats}, since JMH only brings back
  * times.
  */
@@ -33,9 +33,6 @@ public class IndexLookup {
 
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final int CHECKED = 1_000;
-
-    @Param("INDEX")
-    public String kind = "INDEX";
 
     @Param("17")
     public long seed;
@@ -53,12 +50,12 @@ public class IndexLookup {
     @Param("0")
     public int missPercent;
 
-    /** For files of a store and for the statistics. */
+    /** The directory to which the statistics are written. */
     @Param("")
     public String directory = "";
 
     private final KeyGenerator keys = new KeyGenerator();
-    private @Nullable IndexCandidate candidate;
+    private @Nullable MeasuredIndex index;
     private @Nullable IndexStats stats;
     private final List<Double> cpu = new ArrayList<>();
     private long lookups;
@@ -71,20 +68,18 @@ public class IndexLookup {
     @Setup
     public void fill() throws IOException, MeasurementException {
         IndexShape shape = new IndexShape(seed, pairs, fanOut, filterSize);
-        Path files = Path.of(directory);
         long before = Heap.used();
         long begin = System.nanoTime();
-        IndexCandidate filled = IndexKind.valueOf(kind).open(files);
-        candidate = filled;
-        long added = shape.fill(filled);
+        MeasuredIndex filled = new MeasuredIndex();
+        index = filled;
+        long added = shape.fill(filled::add);
         double seconds = (System.nanoTime() - begin) / 1e9;
         entities = shape.entities();
         firstMiss = missPercent == 0 ? Integer.MAX_VALUE : (int) (entities * (100L - missPercent) / 100);
         random = seed;
         long heap = Heap.used() - before;
         int right = shape.correctAnswers(filled, CHECKED);
-        stats = new IndexStats(
-                added, seconds, heap, filled.heapGauge(), filled.outsideOfHeap(), CHECKED, right, List.of());
+        stats = new IndexStats(added, seconds, heap, filled.heapGauge(), CHECKED, right, List.of());
     }
 
     /** One lookup, with the few nanoseconds that drawing and writing its id takes. */
@@ -94,7 +89,7 @@ public class IndexLookup {
         int entity = IndexShape.below(entities, random);
         // misses have numbers outside of the index
         lookups++;
-        IndexCandidate of = candidate;
+        MeasuredIndex of = index;
         return of == null ? 0 : of.find(keys.key(entity < firstMiss ? entity : ~entity));
     }
 
@@ -111,14 +106,10 @@ public class IndexLookup {
         cpu.add((double) (THREADS.getCurrentThreadCpuTime() - cpuNanos) / lookups);
     }
 
-    /** Closes what may have files. */
     @TearDown
-    public void close() throws Exception {
+    public void writeStats() throws IOException {
         if (stats != null) {
             stats.withCpuNanos(cpu).write(Path.of(directory));
-        }
-        if (candidate != null) {
-            candidate.close();
         }
     }
 }

@@ -7,11 +7,12 @@ import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Scenario;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 
 /**
  * The index and a map in one JVM, in rounds that take turns: less exact than {@link IndexBenchmark}, but done in seconds
@@ -40,49 +41,52 @@ public final class IndexRounds {
                 "index rounds", seed, Map.of("pairs", String.valueOf(pairs), "entities", String.valueOf(entities))));
         heap(new IndexShape(seed, pairs, FAN_OUT, FILTER_SIZE), result);
         IndexShape shape = new IndexShape(seed, entities, 1, FILTER_SIZE);
-        Map<IndexKind, List<Double>> nanos = new LinkedHashMap<>();
-        Map<IndexKind, IndexCandidate> candidates = new LinkedHashMap<>();
-        for (IndexKind kind : List.of(IndexKind.INDEX, IndexKind.MAP)) {
-            progress.line("filling " + kind.title());
-            IndexCandidate candidate = kind.open(Path.of(""));
-            shape.fill(candidate);
-            candidates.put(kind, candidate);
-            nanos.put(kind, new ArrayList<>());
-            result.invariant(kind.title() + ", correct answers", CHECKED, shape.correctAnswers(candidate, CHECKED));
-        }
+        progress.line("filling the index and the map");
+        MeasuredIndex index = new MeasuredIndex();
+        shape.fill(index::add);
+        result.invariant("FilterIndex, correct answers", CHECKED, shape.correctAnswers(index, CHECKED));
+        ToIntFunction<byte[]> map = mapLookup(shape);
+        List<Double> indexNanos = new ArrayList<>();
+        List<Double> mapNanos = new ArrayList<>();
         for (int r = -rounds; r < rounds; r++) {
-            for (Map.Entry<IndexKind, IndexCandidate> entry : candidates.entrySet()) {
-                double taken = cpuNanos(shape, entry.getValue(), seed + r, lookups);
-                if (r >= 0) {
-                    nanos.getOrDefault(entry.getKey(), new ArrayList<>()).add(taken);
-                }
-            }
+            indexNanos.add(cpuNanos(shape, index::find, seed + r, lookups));
+            mapNanos.add(cpuNanos(shape, map, seed + r, lookups));
         }
-        nanos.forEach((kind, of) -> result.figure(new Measurement(kind.title() + ", lookup, CPU", "ns", of)));
-        return result.build();
+        // The first half of the rounds is the warm-up.
+        return result.figure(new Measurement("FilterIndex, lookup, CPU", "ns", indexNanos.subList(rounds, 2 * rounds)))
+                .figure(new Measurement("HashMap, lookup, CPU", "ns", mapNanos.subList(rounds, 2 * rounds)))
+                .build();
+    }
+
+    /** A lookup in a {@code HashMap} of the same entities. Dividing by its time cancels out the speed of the machine. */
+    private static ToIntFunction<byte[]> mapLookup(IndexShape shape) {
+        Map<String, int[]> map = new HashMap<>();
+        shape.fill((neighborhood, entities) -> entities.forEach(
+                entity -> map.put(new String(entity, StandardCharsets.UTF_8), new int[] {neighborhood})));
+        int[] none = {};
+        return entity -> map.getOrDefault(new String(entity, StandardCharsets.UTF_8), none).length;
     }
 
     private static void heap(IndexShape shape, Result.Builder result) {
-        String title = IndexKind.INDEX.title();
         long before = Heap.used();
-        IndexCandidate index = IndexKind.INDEX.open(Path.of(""));
-        long added = shape.fill(index);
+        MeasuredIndex index = new MeasuredIndex();
+        long added = shape.fill(index::add);
         double heap = Heap.used() - before;
-        result.figure(Measurement.single(title + ", heap per pair", "bytes", heap / added))
+        result.figure(Measurement.single("FilterIndex, heap per pair", "bytes", heap / added))
                 .invariant(
-                        title + ", correct answers at fan-out " + FAN_OUT,
+                        "FilterIndex, correct answers at fan-out " + FAN_OUT,
                         CHECKED,
                         shape.correctAnswers(index, CHECKED));
     }
 
-    private static double cpuNanos(IndexShape shape, IndexCandidate candidate, long seed, int lookups) {
+    private static double cpuNanos(IndexShape shape, ToIntFunction<byte[]> lookup, long seed, int lookups) {
         KeyGenerator keys = new KeyGenerator();
         long random = seed;
         long found = 0;
         long begin = THREADS.getCurrentThreadCpuTime();
         for (int i = 0; i < lookups; i++) {
             random += 0x9E3779B97F4A7C15L;
-            found += candidate.find(keys.key(shape.draw(random)));
+            found += lookup.applyAsInt(keys.key(shape.draw(random)));
         }
         long taken = THREADS.getCurrentThreadCpuTime() - begin;
         if (found == 0) {

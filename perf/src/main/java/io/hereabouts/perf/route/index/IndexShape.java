@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * One shape of (neighborhood, entity) pairs. The entities are distributed {@link #layers} times, each time in another order,
@@ -61,7 +62,7 @@ record IndexShape(long seed, long pairs, int fanOut, int filterSize) {
         return Arrays.copyOf(found, count);
     }
 
-    /** What {@link IndexCandidate#sum} must answer, computed without an index. */
+    /** What {@link MeasuredIndex#sum} must answer, computed without an index. */
     long answer(int entity) {
         long sum = 0;
         for (int layer = 0; layer < layers(); layer++) {
@@ -74,7 +75,7 @@ record IndexShape(long seed, long pairs, int fanOut, int filterSize) {
     }
 
     /** Adds all neighborhoods; how many pairs they are. */
-    long fill(IndexCandidate candidate) {
+    long fill(BiConsumer<Integer, List<byte[]>> addNeighborhood) {
         KeyGenerator keys = new KeyGenerator();
         long added = 0;
         int all = neighborhoods();
@@ -83,20 +84,19 @@ record IndexShape(long seed, long pairs, int fanOut, int filterSize) {
             for (int entity : entitiesOf(n)) {
                 ids.add(keys.key(entity).clone());
             }
-            candidate.add(n, ids);
+            addNeighborhood.accept(n, ids);
             added += ids.size();
         }
-        candidate.complete();
         return added;
     }
 
     /** How many of so many answers are those that they must be. */
-    int correctAnswers(IndexCandidate candidate, int checked) {
+    int correctAnswers(MeasuredIndex index, int checked) {
         KeyGenerator keys = new KeyGenerator();
         int right = 0;
         for (int i = 0; i < checked; i++) {
             int entity = draw(seed + i);
-            right += candidate.sum(keys.key(entity)) == answer(entity) ? 1 : 0;
+            right += index.sum(keys.key(entity)) == answer(entity) ? 1 : 0;
         }
         return right;
     }

@@ -7,32 +7,24 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Statistics of a filled candidate, passed from the JVM that filled it to the one that reports.
+ * Statistics of a filled index, passed from the JVM that filled it to the one that reports.
  *
  * @param pairs exactly how many were added
  * @param fillSeconds with making the ids
  * @param heap bytes used after garbage collection, less what was used before
- * @param gauge bytes that it believes to take, or {@link IndexCandidate#NO_GAUGE}
- * @param outside bytes of files
+ * @param gauge bytes that it believes to take
  * @param checked answers that were compared with the computed ones
  * @param right how many of them were equal
  * @param cpuNanos CPU time of a lookup in each round, those that are not counted included
  */
 record IndexStats(
-        long pairs,
-        double fillSeconds,
-        long heap,
-        long gauge,
-        long outside,
-        int checked,
-        int right,
-        List<Double> cpuNanos) {
+        long pairs, double fillSeconds, long heap, long gauge, int checked, int right, List<Double> cpuNanos) {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     private static final String FILE = "stats.json";
 
     IndexStats withCpuNanos(List<Double> rounds) {
-        return new IndexStats(pairs, fillSeconds, heap, gauge, outside, checked, right, List.copyOf(rounds));
+        return new IndexStats(pairs, fillSeconds, heap, gauge, checked, right, List.copyOf(rounds));
     }
 
     void write(Path directory) throws IOException {

@@ -1,4 +1,4 @@
-/** Heap and lookup time of the filter index, against a map and the state stores of Kafka Streams. */
+/** Heap and lookup time of the filter index. */
 @NullMarked
 package io.hereabouts.perf.route.index;
 

@@ -11,10 +11,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The product: a router task's index. One interest a neighborhood, of one of four edges, whose topic filter matches; a
- * lookup also finds out that it does and whose it is, which the others are spared.
+ * The filter index of one router task. Each neighborhood has one interest, of one of four edges, whose topic filter
+ * matches. For one thread.
  */
-final class FilterIndexCandidate implements IndexCandidate {
+final class MeasuredIndex {
 
     private static final int EDGES = 4;
     private static final int TOPICS = 64;
@@ -30,14 +30,13 @@ final class FilterIndexCandidate implements IndexCandidate {
     private final byte[][] topics = new byte[TOPICS][];
     private int turn;
 
-    FilterIndexCandidate() {
+    MeasuredIndex() {
         for (int t = 0; t < TOPICS; t++) {
             topics[t] = ("perf/state-" + t).getBytes(StandardCharsets.UTF_8);
         }
     }
 
-    @Override
-    public void add(int neighborhood, List<byte[]> entities) {
+    void add(int neighborhood, List<byte[]> entities) {
         index.applySlice(IndexShape.id(neighborhood), 1, 1, entities);
         index.applyInterest(
                 new Interest(
@@ -48,15 +47,15 @@ final class FilterIndexCandidate implements IndexCandidate {
                 1);
     }
 
-    @Override
-    public int find(byte[] entity) {
+    /** Looks up an entity, and returns the number of edges that want its publication. */
+    int find(byte[] entity) {
         byte[] topic = topics[turn++ & (TOPICS - 1)];
         index.lookup(entity, topic, 0, topic.length, matches);
         return matches.edges();
     }
 
-    @Override
-    public long sum(byte[] entity) {
+    /** The sum of the handles of the neighborhoods that contain the entity. */
+    long sum(byte[] entity) {
         var unused = find(entity);
         long sum = 0;
         for (int e = 0; e < matches.edges(); e++) {
@@ -68,8 +67,7 @@ final class FilterIndexCandidate implements IndexCandidate {
         return sum;
     }
 
-    @Override
-    public long heapGauge() {
+    long heapGauge() {
         return index.heapBytes();
     }
 }
