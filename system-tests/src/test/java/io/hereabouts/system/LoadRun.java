@@ -12,19 +12,20 @@ import io.hereabouts.testkit.guarantee.NoDuplicateDelivery;
 import io.hereabouts.testkit.guarantee.NoLostDelivery;
 import io.hereabouts.testkit.guarantee.PendingDeliveries;
 import io.hereabouts.testkit.guarantee.PerEntityOrder;
+import io.hereabouts.testkit.guarantee.PublishLoop;
 import io.hereabouts.testkit.oracle.Published;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publications of a {@link CityLoad} at a steady rate, numbered across all runs, with all guarantees checked and its
@@ -32,14 +33,7 @@ import java.util.function.ToLongFunction;
  */
 final class LoadRun {
 
-    /** What has not come so long after it was published is late: more than a commit. */
-    private static final Duration LATE = Duration.ofSeconds(1);
-
-    /** Nothing being late for so long means that whatever happened is over; more than {@link #LATE}. */
-    private static final Duration STEADY = Duration.ofMillis(2_500);
-
     private static final Duration SETTLE = Duration.ofMinutes(2);
-    private static final int SAMPLES_PER_SECOND = 50;
 
     private final CityLoad load;
     private final Random random;
@@ -51,13 +45,8 @@ final class LoadRun {
     private final PendingDeliveries pending = PendingDeliveries.ofQos0();
     private final DeliveryGaps gaps = new DeliveryGaps();
     private final Guarantees guarantees;
-    private final AtomicInteger sent = new AtomicInteger();
-    private final CompletableFuture<Integer> stopAfter = new CompletableFuture<>();
-    private final CompletableFuture<Double> published = new CompletableFuture<>();
-    private long lateSince;
-    private volatile long lastLate;
-    private volatile long longestLate;
-    private volatile long sampled;
+    private final List<CompletableFuture<?>> acks = new ArrayList<>();
+    private @Nullable PublishLoop loop;
 
     /**
      * The result of a run.
@@ -105,35 +94,17 @@ final class LoadRun {
     }
 
     void start() {
-        Thread publisher = new Thread(this::run, "load-run");
-        publisher.setDaemon(true);
-        publisher.start();
+        loop = PublishLoop.start(
+                perSecond,
+                () -> {
+                    acks.add(publishOne());
+                    return 1;
+                },
+                pending);
     }
 
-    private void run() {
-        try {
-            published.complete(publish());
-        } catch (RuntimeException | Error e) {
-            published.completeExceptionally(e);
-        }
-    }
-
-    private double publish() {
-        List<CompletableFuture<?>> acks = new ArrayList<>();
-        long interval = TimeUnit.SECONDS.toNanos(1) / perSecond;
-        long start = System.nanoTime();
-        int n = 0;
-        for (; !stopAfter.isDone() || n < stopAfter.join(); n++) {
-            LockSupport.parkNanos(start + n * interval - System.nanoTime());
-            if (n % (perSecond / SAMPLES_PER_SECOND) == 0) {
-                sample(System.nanoTime());
-            }
-            acks.add(publishOne());
-            sent.incrementAndGet();
-        }
-        double rate = n / ((System.nanoTime() - start) / 1e9);
-        acks.forEach(CompletableFuture::join);
-        return rate;
+    private PublishLoop loop() {
+        return Objects.requireNonNull(loop, "the run has not been started");
     }
 
     private CompletableFuture<Void> publishOne() {
@@ -153,33 +124,22 @@ final class LoadRun {
         });
     }
 
-    private void sample(long now) {
-        if (pending.hasAnyOlderThan(now - LATE.toNanos())) {
-            if (longestLate == 0 || now - lastLate > LATE.toNanos()) {
-                lateSince = now - LATE.toNanos();
-            }
-            lastLate = now;
-            longestLate = Math.max(longestLate, now - lateSince);
-        }
-        sampled = now;
-    }
-
     void delivered(Delivered delivery) {
         guarantees.delivered(delivery);
     }
 
     int sent() {
-        return sent.get();
+        return loop().sent();
     }
 
     void awaitSent(int number) {
-        await().atMost(SETTLE).until(() -> sent.get() >= number);
+        await().atMost(SETTLE).until(() -> loop().sent() >= number);
     }
 
     /** Waits until nothing has been late for a while. */
     void awaitSteady() {
         long since = System.nanoTime();
-        await().atMost(SETTLE).until(() -> sampled - Math.max(lastLate, since) > STEADY.toNanos());
+        await().atMost(SETTLE).until(() -> loop().isSteadySince(since));
     }
 
     /**
@@ -187,7 +147,7 @@ final class LoadRun {
      * a fault costs, from its first moment.
      */
     Duration longestLate() {
-        return Duration.ofNanos(longestLate);
+        return loop().longestLate();
     }
 
     Duration longestGap() {
@@ -200,8 +160,8 @@ final class LoadRun {
      * @param atLeast so many are published first
      */
     Outcome finish(int atLeast) throws Exception {
-        stopAfter.complete(atLeast);
-        double rate = published.get(10, TimeUnit.MINUTES);
+        double rate = loop().finish(atLeast, Duration.ofMinutes(10));
+        CompletableFuture.allOf(acks.toArray(CompletableFuture<?>[]::new)).get(10, TimeUnit.MINUTES);
         await().atMost(SETTLE).untilAsserted(() -> assertThat(pending.violations())
                 .as("from publication %d of %d on; the edges dropped %s", pending.oldest(), sent(), drops.call())
                 .isEmpty());
@@ -214,6 +174,6 @@ final class LoadRun {
 
     /** Stops publishing and verifies nothing. */
     void abandon() {
-        stopAfter.complete(0);
+        loop().close();
     }
 }

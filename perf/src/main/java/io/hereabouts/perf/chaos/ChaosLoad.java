@@ -7,14 +7,16 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.guarantee.Delivered;
+import io.hereabouts.testkit.guarantee.PublishLoop;
 import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
@@ -58,7 +60,7 @@ final class ChaosLoad implements AutoCloseable {
     private final Oracle oracle;
     private final List<String> entities;
     private final Random random;
-    private final List<MqttClient> clients = new ArrayList<>();
+    private final List<MqttTestClient> clients = new ArrayList<>();
     private final List<Publisher> publishers = new ArrayList<>();
     private final BitSet[] received = new BitSet[CLIENTS];
     private final AtomicLongArray lateDuplicates = new AtomicLongArray(QOS);
@@ -111,9 +113,19 @@ final class ChaosLoad implements AutoCloseable {
     }
 
     private void subscribe(Subscribed s, String descriptor) throws MeasurementException, InterruptedException {
-        clients.get(CityClients.number(s.client()))
-                .subscribeOrFail(
-                        s.topicFilter(), s.qos(), descriptor.isEmpty() ? null : descriptor, s.neighborhoodId());
+        MqttTestClient client = clients.get(CityClients.number(s.client()));
+        if (descriptor.isEmpty()) {
+            MqttClients.subscribe(client, s.topicFilter(), s.qos());
+        } else {
+            MqttClients.subscribe(
+                    client,
+                    s.topicFilter(),
+                    s.qos(),
+                    NAMES.neighborhood(),
+                    descriptor,
+                    NAMES.neighborhoodId(),
+                    s.neighborhoodId());
+        }
     }
 
     private static Location place(double number) {
@@ -132,25 +144,22 @@ final class ChaosLoad implements AutoCloseable {
     /** Once only: location and geofence have to follow the session through all faults. */
     private void locate(int client) throws MeasurementException, InterruptedException {
         Subscribed wanted = around(client);
-        boolean moved = clients.get(client)
-                .publish(MqttPackets.message(
-                        "hereabouts/location",
-                        MqttQos.AT_LEAST_ONCE,
-                        place(client).toString()))
-                .join();
-        MqttClient.Answer answer = clients.get(client)
-                .subscribe(
-                        wanted.topicFilter(),
-                        wanted.qos(),
-                        MqttPackets.userProperties(
-                                NAMES.geofence(),
-                                "AROUND (" + FENCE_METRES + ")",
-                                NAMES.neighborhoodId(),
-                                wanted.neighborhoodId()));
-        if (!moved || answer.refused()) {
-            throw new MeasurementException(
-                    "location or geofence of " + wanted.client() + " was refused: " + answer.refusal());
-        }
+        MqttClients.await(
+                "publish the location of " + wanted.client(),
+                clients.get(client)
+                        .async()
+                        .publish(MqttPackets.message(
+                                "hereabouts/location",
+                                MqttQos.AT_LEAST_ONCE,
+                                place(client).toString())));
+        MqttClients.subscribe(
+                clients.get(client),
+                wanted.topicFilter(),
+                wanted.qos(),
+                NAMES.geofence(),
+                "AROUND (" + FENCE_METRES + ")",
+                NAMES.neighborhoodId(),
+                wanted.neighborhoodId());
     }
 
     private static NeighborhoodDescriptor parsed(String descriptor) {
@@ -168,14 +177,24 @@ final class ChaosLoad implements AutoCloseable {
                 .forEach(publisher -> window.unansweredAtKill(publisher.unanswered()));
     }
 
-    /** Begins a new fault window; nothing of the last one is to be in flight. For the thread that publishes. */
+    /** Begins a new fault window; nothing of the last one is to be in flight. */
     FaultWindow nextWindow() {
         window = new FaultWindow(oracle, next);
         return window;
     }
 
-    /** Publishes the next message of whoever's turn it is. For the thread that publishes. */
-    void publish() {
+    /** Publishes in the current fault window until the returned loop is finished. */
+    PublishLoop startPublishing(int perSecond) {
+        return PublishLoop.start(perSecond, this::publish, window.pending());
+    }
+
+    private int publish() {
+        settleQos0();
+        publishAboutEntity();
+        return 1;
+    }
+
+    private void publishAboutEntity() {
         int number = next++;
         Publisher by = publishers.get(number % publishers.size());
         Published publication;
@@ -196,7 +215,7 @@ final class ChaosLoad implements AutoCloseable {
     }
 
     /** Settles QoS 0 publications that are old enough. For any thread. */
-    void settleQos0() {
+    private void settleQos0() {
         long now = System.nanoTime();
         publishers.forEach(p -> p.settleQos0(now));
     }
@@ -232,8 +251,11 @@ final class ChaosLoad implements AutoCloseable {
         if (current.delivered(
                 number,
                 Delivered.of(
-                        String.valueOf(number), CityClients.name(client), all(message, NAMES.neighborhoodId()), qos),
-                String.join(",", all(message, NAMES.publicationId())))) {
+                        String.valueOf(number),
+                        CityClients.name(client),
+                        MqttPackets.propertyValues(message, NAMES.neighborhoodId()),
+                        qos),
+                String.join(",", MqttPackets.propertyValues(message, NAMES.publicationId())))) {
             isNew(client, number);
         }
     }
@@ -244,13 +266,6 @@ final class ChaosLoad implements AutoCloseable {
             received[client].set(number);
             return isNew;
         }
-    }
-
-    private static List<String> all(Mqtt5Publish message, String property) {
-        return message.getUserProperties().asList().stream()
-                .filter(p -> p.getName().toString().equals(property))
-                .map(p -> p.getValue().toString())
-                .toList();
     }
 
     /** Publications so far. */
@@ -271,6 +286,6 @@ final class ChaosLoad implements AutoCloseable {
     @Override
     public void close() {
         publishers.forEach(Publisher::close);
-        clients.forEach(MqttClient::close);
+        clients.forEach(MqttTestClient::close);
     }
 }

@@ -7,6 +7,7 @@ import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.runtime.kafka.Durability;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.guarantee.PublishLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -30,9 +31,6 @@ final class ChaosTest {
     private static final int QOS = 3;
     private static final long POLL_MILLIS = 100;
 
-    /** Nothing being late for so long means that a fault is over. */
-    private static final Duration STABLE = Duration.ofMillis(2_500);
-
     /** So long a stack may take to recover by itself; and so long copies may be in flight. */
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -48,7 +46,7 @@ final class ChaosTest {
     private final ChaosStack stack;
     private final Roaming roaming;
     private final ChaosLoad load;
-    private final PublishLoop publishLoop;
+    private final int rate;
     private final DropCounters counters = new DropCounters();
     private final Result.Builder result;
     private final List<QosTotals> sums =
@@ -56,19 +54,13 @@ final class ChaosTest {
     private final Map<Fault, List<Double>> recoveries = new EnumMap<>(Fault.class);
     private final List<String> violations = new ArrayList<>();
     private Map<DropCounters.Drop, Long> countedBefore = Map.of();
-    private boolean givenUp;
 
     private ChaosTest(
-            ChaosStack stack,
-            Roaming roaming,
-            ChaosLoad load,
-            PublishLoop publishLoop,
-            Result.Builder result,
-            Progress progress) {
+            ChaosStack stack, Roaming roaming, ChaosLoad load, int rate, Result.Builder result, Progress progress) {
         this.stack = stack;
         this.roaming = roaming;
         this.load = load;
-        this.publishLoop = publishLoop;
+        this.rate = rate;
         this.result = result;
         this.progress = progress;
     }
@@ -91,13 +83,12 @@ final class ChaosTest {
         try (ChaosStack stack = ChaosStack.start(city, layout, progress);
                 Roaming roaming = new Roaming(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);
-                Fleet fleet = new Fleet(city, seed);
-                PublishLoop publishLoop = new PublishLoop(load, rate)) {
+                Fleet fleet = new Fleet(city, seed)) {
             if (layout.brokers() > 1) {
                 checkDurability(stack.wiring(), result);
             }
             fleet.start(city, roaming, FIXES_PER_SECOND);
-            new ChaosTest(stack, roaming, load, publishLoop, result, progress).run(schedule, fleet);
+            new ChaosTest(stack, roaming, load, rate, result, progress).run(schedule, fleet);
         }
     }
 
@@ -108,28 +99,53 @@ final class ChaosTest {
         result.invariant("warnings of topics check", 0, warnings.size());
     }
 
-    private void run(List<Step> schedule, Fleet fleet) throws MeasurementException, InterruptedException {
+    private void run(List<Step> schedule, Fleet fleet) throws InterruptedException {
         long begin = System.nanoTime();
+        Duration eventTimeout = TIMEOUT;
         for (Step step : schedule) {
-            run(step, begin);
-            if (givenUp) {
-                result.note("given up after step " + step.number() + " of " + schedule.size());
+            try {
+                run(step, begin);
+            } catch (MeasurementException e) {
+                // The later steps would only time out as well.
+                violated(step, List.of(e.getMessage() + "; " + stack.problem().orElse("all processes are ready")));
+                result.note("given up in step " + step.number() + " of " + schedule.size());
+                eventTimeout = Duration.ZERO;
                 break;
             }
         }
-        fleet.finish(givenUp ? Duration.ZERO : TIMEOUT, result);
+        fleet.finish(eventTimeout, result);
         report((System.nanoTime() - begin) / 1e9);
     }
 
     private void run(Step step, long begin) throws MeasurementException, InterruptedException {
-        FaultWindow window = publishLoop.begin();
-        long due = begin + TimeUnit.SECONDS.toNanos(step.at());
-        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
-        await(step, "stable before the fault", () -> isStable(window.begin()));
+        FaultWindow window = load.nextWindow();
+        double recovery;
+        try (PublishLoop publishing = load.startPublishing(rate)) {
+            long due = begin + TimeUnit.SECONDS.toNanos(step.at());
+            TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+            await("timely deliveries before the fault", () -> publishing.isSteadySince(window.begin()));
+            recovery = injectAndRecover(step, publishing);
+            publishing.finish(0, TIMEOUT);
+        } catch (MeasurementException e) {
+            showMissing(window);
+            throw e;
+        }
+        double seconds = window.seconds();
+        boolean settled = load.settles(TIMEOUT);
+        close(step, window, seconds, recovery);
+        if (!settled) {
+            throw timedOut("all QoS 1 and 2 messages to be acknowledged and delivered");
+        }
+    }
+
+    /** Returns the seconds from the start of the fault until the stack had recovered. */
+    private double injectAndRecover(Step step, PublishLoop publishing)
+            throws MeasurementException, InterruptedException {
         counters.scrape(stack.edges());
+        progress.line(String.format(Locale.ROOT, "%2d  %s", step.number(), step.what()));
         long then = System.nanoTime();
         new FaultInjector(stack, roaming, load, counters).inject(step);
-        double recovery = (awaitRecovery(step, "the fault") - then) / 1e9;
+        double recovery = (awaitRecovery(publishing, "the fault") - then) / 1e9;
         if (step.fault() == Fault.BROKER) {
             String line = String.format(
                     Locale.ROOT,
@@ -139,26 +155,17 @@ final class ChaosTest {
             result.note(line);
             progress.line("    " + line);
             stack.kafka().startAll();
-            awaitRecovery(step, "the broker's return");
+            awaitRecovery(publishing, "the broker's return");
         }
-        publishLoop.pause();
-        double seconds = window.seconds();
-        if (!load.settles(TIMEOUT)) {
-            giveUp(step, "all QoS 1 and 2 messages acknowledged and delivered");
-        }
-        close(step, window, seconds, recovery);
+        return recovery;
     }
 
     /** Waits until the stack is ready and nothing is late; since when that is so, as {@link System#nanoTime}. */
-    private long awaitRecovery(Step step, String from) throws InterruptedException {
-        await(step, "ready after " + from, () -> stack.problem().isEmpty());
+    private long awaitRecovery(PublishLoop publishing, String from) throws MeasurementException, InterruptedException {
+        await("all processes to be ready after " + from, () -> stack.problem().isEmpty());
         long ready = System.nanoTime();
-        await(step, "stable after " + from, () -> isStable(ready));
-        return Math.max(ready, publishLoop.lastLate());
-    }
-
-    private boolean isStable(long since) {
-        return publishLoop.watched() - Math.max(publishLoop.lastLate(), since) > STABLE.toNanos();
+        await("timely deliveries after " + from, () -> publishing.isSteadySince(ready));
+        return Math.max(ready, publishing.lastLate());
     }
 
     private void close(Step step, FaultWindow window, double seconds, double recovery) throws InterruptedException {
@@ -169,8 +176,7 @@ final class ChaosTest {
         countedBefore = counted;
         List<QosTotals> perQos = window.close(inWindow, window.missingQos0(roaming::wasInFlight));
         recoveries.computeIfAbsent(step.fault(), f -> new ArrayList<>()).add(recovery);
-        progress.line(
-                String.format(Locale.ROOT, "%2d  %s: recovered after %.1f s", step.number(), step.what(), recovery));
+        progress.line(String.format(Locale.ROOT, "    recovered after %.1f s", recovery));
         List<String> lines = new ArrayList<>(window.violations());
         for (QosTotals totals : perQos) {
             double perSecond = (totals.expected() + totals.inDoubt()) / seconds;
@@ -179,7 +185,15 @@ final class ChaosTest {
             progress.line("    " + totals);
             lines.addAll(totals.violations(step.fault(), bound));
         }
+        showMissing(window);
+        violated(step, lines);
+    }
+
+    private void showMissing(FaultWindow window) {
         window.missed().stream().limit(LINES_SHOWN).forEach(line -> progress.line("    missing: " + line));
+    }
+
+    private void violated(Step step, List<String> lines) {
         lines.stream().limit(LINES_SHOWN).forEach(line -> progress.line("    VIOLATION: " + line));
         lines.forEach(line -> violations.add("step " + step.number() + ", " + step.what() + ": " + line));
     }
@@ -242,22 +256,17 @@ final class ChaosTest {
         boolean holds() throws InterruptedException;
     }
 
-    private void await(Step step, String what, Condition condition) throws InterruptedException {
+    private static void await(String what, Condition condition) throws MeasurementException, InterruptedException {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.holds()) {
-            publishLoop.check();
             if (System.nanoTime() - end > 0) {
-                giveUp(step, what + ": " + stack.problem().orElse("copies are late"));
-                return;
+                throw timedOut(what);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
-    /** Nothing more can be learned from this stack. */
-    private void giveUp(Step step, String what) {
-        givenUp = true;
-        violations.add(
-                "step " + step.number() + ", " + step.what() + ": not within " + TIMEOUT.toSeconds() + " s: " + what);
+    private static MeasurementException timedOut(String what) {
+        return new MeasurementException("Timed out after " + TIMEOUT.toSeconds() + " s waiting for " + what);
     }
 }

@@ -21,7 +21,7 @@ enum Fault {
     POSTGIS(8, 15, 15),
     /** The connections between an edge and its clients end, and no new ones can be made. */
     CUT(2, 6, 12),
-    /** Clients move to the other edge, one after the other. */
+    /** Clients move to the other edge, two at a time. */
     MOVE(0, 0, 25),
     /** SIGKILL to an edge, which is started again with the same id and an empty data directory. */
     DISK(0, 5, 20),

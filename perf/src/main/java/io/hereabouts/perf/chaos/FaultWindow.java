@@ -89,9 +89,9 @@ final class FaultWindow {
         return isFirst;
     }
 
-    /** Whether a copy of QoS 1 or 2 is missing that was published before this time, as {@link System#nanoTime}. */
-    boolean isLate(long nanos) {
-        return missing.hasAnyOlderThan(nanos);
+    /** The copies of QoS 1 and 2 that have not arrived yet. */
+    PendingDeliveries pending() {
+        return missing;
     }
 
     /** Whether no copy of QoS 1 or 2 is missing. */

@@ -8,13 +8,14 @@ import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.EventOracle;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -101,31 +103,35 @@ final class Fleet implements AutoCloseable {
 
     /** Connects, subscribes, and begins to drive, with at most so many fixes of all vehicles together. */
     void start(SeededCity city, Roaming roaming, int fixesPerSecond) throws MeasurementException, InterruptedException {
-        MqttClient office = clients.add(roaming.connect("office", this::receive, () -> {}));
-        office.subscribeOrFail("hereabouts/in/depot/+/fleet/#", 2, null, "");
-        MqttClient.Answer answer = office.subscribe(
+        MqttTestClient office = clients.add(roaming.connect("office", this::receive, () -> {}));
+        MqttClients.subscribe(office, "hereabouts/in/depot/+/fleet/#", 2);
+        MqttClients.subscribe(
+                office,
                 "fleet/#",
                 2,
-                MqttPackets.userProperties(
-                        NAMES.neighborhood(),
-                        "{\"stages\":[{\"references\":[\"" + city.centralZone() + "\"],\"moving\":true}]}",
-                        NAMES.neighborhoodId(),
-                        "zone",
-                        NAMES.detect(),
-                        DETECTION.words()));
-        if (answer.refused()) {
-            throw new MeasurementException("the moving stage was refused: " + answer.refusal());
-        }
-        MqttClient gateway = clients.add(roaming.connect("gateway", message -> {}, () -> {}));
+                NAMES.neighborhood(),
+                "{\"stages\":[{\"references\":[\"" + city.centralZone() + "\"],\"moving\":true}]}",
+                NAMES.neighborhoodId(),
+                "zone",
+                NAMES.detect(),
+                DETECTION.words());
+        MqttTestClient gateway = clients.add(roaming.connect("gateway", message -> {}, () -> {}));
         var unused =
                 driver.scheduleWithFixedDelay(() -> drive(gateway), 0, 1_000 / fixesPerSecond, TimeUnit.MILLISECONDS);
     }
 
-    private void drive(MqttClient gateway) {
+    private void drive(MqttTestClient gateway) {
         Mqtt5Publish fix = pending == null && !parked ? nextFix() : pending;
         pending = fix;
-        if (fix != null && gateway.publish(fix).join()) {
-            pending = null;
+        try {
+            // Unlike join(), get() ends when close() interrupts this thread.
+            if (fix != null && !gateway.publishAsync(fix).get().refused()) {
+                pending = null;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("Cannot publish a fix", e);
         }
     }
 

@@ -1,21 +1,26 @@
 package io.hereabouts.perf.chaos;
 
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubRecException;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
-import io.hereabouts.perf.harness.MqttClient.Outcome;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Published;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client that publishes at one QoS and classifies each publication as accepted, refused or in doubt. Its session
@@ -31,7 +36,7 @@ final class Publisher implements AutoCloseable {
 
     private final String name;
     private final int qos;
-    private final MqttClient client;
+    private final MqttTestClient client;
     private final AtomicInteger connectionsLost;
     private final Set<Integer> unanswered = ConcurrentHashMap.newKeySet();
     private final Deque<Sent> sent = new ArrayDeque<>();
@@ -43,7 +48,7 @@ final class Publisher implements AutoCloseable {
 
     private record Sent(FaultWindow window, int publication, long at, int connectionsLost) {}
 
-    private Publisher(String name, int qos, MqttClient client, AtomicInteger connectionsLost) {
+    private Publisher(String name, int qos, MqttTestClient client, AtomicInteger connectionsLost) {
         this.name = name;
         this.qos = qos;
         this.client = client;
@@ -52,7 +57,7 @@ final class Publisher implements AutoCloseable {
 
     static Publisher connect(Roaming roaming, String name, int qos) throws MeasurementException, InterruptedException {
         AtomicInteger connectionsLost = new AtomicInteger();
-        MqttClient client = roaming.connect(name, m -> {}, connectionsLost::incrementAndGet);
+        MqttTestClient client = roaming.connect(name, m -> {}, connectionsLost::incrementAndGet);
         return new Publisher(name, qos, client, connectionsLost);
     }
 
@@ -76,7 +81,10 @@ final class Publisher implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // every outcome is reported to the fault window
     private void send(FaultWindow window, int publication, Published what) {
         int before = connectionsLost.get();
-        var properties = MqttClient.about(String.valueOf(what.entity())).extend();
+        var properties = Mqtt5UserProperties.of().extend();
+        if (what.entity() != null) {
+            properties = properties.add(UserPropertyNames.DEFAULT.entity(), what.entity());
+        }
         if (what.location() != null) {
             properties = properties.add(
                     UserPropertyNames.DEFAULT.location(), what.location().toString());
@@ -84,31 +92,39 @@ final class Publisher implements AutoCloseable {
         if (what.geofence() != null) {
             properties = properties.add(UserPropertyNames.DEFAULT.geofence(), GeofenceCodec.write(what.geofence()));
         }
-        client.send(Mqtt5Publish.builder()
+        client.async()
+                .publish(Mqtt5Publish.builder()
                         .topic(what.topic())
-                        .qos(MqttClient.qos(qos))
+                        .qos(MqttPackets.qos(qos))
                         .payload(String.valueOf(publication).getBytes(StandardCharsets.UTF_8))
                         .userProperties(properties.build())
                         .build())
-                .thenAccept(outcome -> {
-                    answered(new Sent(window, publication, System.nanoTime(), before), outcome);
+                .whenComplete((result, failure) -> {
+                    answered(
+                            new Sent(window, publication, System.nanoTime(), before),
+                            failure == null ? result.getError().orElse(null) : failure);
                     unanswered.remove(publication);
                 });
     }
 
-    private void answered(Sent it, Outcome outcome) {
+    private void answered(Sent it, @Nullable Throwable failure) {
         boolean sameConnection = connectionsLost.get() == it.connectionsLost();
-        if (outcome == Outcome.ACCEPTED && qos == 0) {
+        if (failure == null && qos == 0) {
             synchronized (sent) {
                 sent.add(it);
             }
-        } else if (outcome == Outcome.ACCEPTED) {
+        } else if (failure == null) {
             it.window().accepted(it.publication(), !sameConnection);
-        } else if (outcome == Outcome.REFUSED && sameConnection) {
+        } else if (isRefusal(failure) && sameConnection) {
             it.window().refused(it.publication());
         } else {
             it.window().inDoubt(it.publication());
         }
+    }
+
+    private static boolean isRefusal(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof Mqtt5PubAckException || cause instanceof Mqtt5PubRecException;
     }
 
     /** Settles messages of QoS 0: they were sent if their connection was still there a second later. */

@@ -1,9 +1,12 @@
 package io.hereabouts.perf.chaos;
 
+import com.hivemq.client.mqtt.mqtt5.lifecycle.Mqtt5ClientConnectedContext;
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.FaultProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,8 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The connections of clients with persistent sessions to two edges. Each client has a proxy of its own, and moves when
@@ -27,6 +32,10 @@ import java.util.function.Consumer;
  * For one thread.
  */
 final class Roaming implements AutoCloseable {
+
+    /** Starts a new session that outlives its connections by an hour. */
+    static final Mqtt5Connect PERSISTENT_SESSION =
+            Mqtt5Connect.builder().sessionExpiryInterval(3_600).build();
 
     private static final Duration MOVE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -74,7 +83,7 @@ final class Roaming implements AutoCloseable {
      * @param received gets every message, on a thread of the client
      * @param disconnected is notified of each connection that ends, on a thread of the client
      */
-    MqttClient connect(String id, Consumer<Mqtt5Publish> received, Runnable disconnected)
+    MqttTestClient connect(String id, Consumer<Mqtt5Publish> received, Runnable disconnected)
             throws MeasurementException, InterruptedException {
         int edge = clients.size() % edges.size();
         MqttAddress address = edges.get(edge);
@@ -85,22 +94,37 @@ final class Roaming implements AutoCloseable {
             throw new MeasurementException("cannot start the proxy of " + id, e);
         }
         clients.put(id, client);
-        MqttClient.Session session = new MqttClient.Session() {
-            @Override
-            public void connected(boolean sessionPresent) {
-                if (!sessionPresent) {
-                    sessionsLost.incrementAndGet();
-                }
-                client.reconnected.complete(new Connack(sessionPresent, System.nanoTime()));
-            }
+        AtomicBoolean first = new AtomicBoolean(true);
+        MqttTestClient.Builder options = reconnecting(
+                        new MqttAddress(address.host(), client.proxy.port()), id, received, disconnected)
+                .configure(mqtt -> mqtt.addConnectedListener(context -> {
+                    boolean sessionPresent =
+                            ((Mqtt5ClientConnectedContext) context).getConnAck().isSessionPresent();
+                    if (!first.getAndSet(false) && !sessionPresent) {
+                        sessionsLost.incrementAndGet();
+                    }
+                    client.reconnected.complete(new Connack(sessionPresent, System.nanoTime()));
+                }));
+        return MqttClients.connect(options, PERSISTENT_SESSION);
+    }
 
-            @Override
-            public void disconnected() {
-                disconnected.run();
-            }
-        };
-        return MqttClient.connectPersistent(
-                new MqttAddress(address.host(), client.proxy.port()), id, received, session);
+    /**
+     * The options of a client that reconnects until it is closed. It also does so after a takeover, because one of its
+     * own abandoned CONNECT packets can arrive late.
+     *
+     * @param disconnected is notified of each connection that ends, but not of failed attempts to connect
+     */
+    static MqttTestClient.Builder reconnecting(
+            MqttAddress edge, String id, Consumer<Mqtt5Publish> received, Runnable disconnected) {
+        return MqttClients.builder(edge, id, received)
+                .reconnecting()
+                .configure(mqtt -> mqtt.addDisconnectedListener(context -> {
+                    if (context.getClientConfig().getState().isConnected()
+                            || context.getReconnector().getAttempts() == 0) {
+                        disconnected.run();
+                    }
+                    context.getReconnector().reconnect(true).resubscribeIfSessionExpired(false);
+                }));
     }
 
     /** The ids of the clients of an edge. */
@@ -109,13 +133,24 @@ final class Roaming implements AutoCloseable {
     }
 
     /**
-     * Moves random clients, one after the other, from each edge in turn: an even number leaves as many on each edge as
-     * there were.
+     * Moves random clients in pairs, one from each edge, so that each edge keeps its number of clients.
+     *
+     * @param count an even number
+     * @throws MeasurementException if one move takes a minute, or all together exceed {@link ChaosTest#TIMEOUT}
      */
     void moveAtRandom(int count) throws MeasurementException, InterruptedException {
-        for (int n = 0; n < count; n++) {
-            List<String> ids = of(n % edges.size());
-            move(List.of(ids.get(random.nextInt(ids.size()))), false);
+        long deadline = System.nanoTime() + ChaosTest.TIMEOUT.toNanos();
+        for (int moved = 0; moved < count; moved += edges.size()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new MeasurementException("Timed out after " + ChaosTest.TIMEOUT.toSeconds() + " s with " + moved
+                        + " of " + count + " moves done");
+            }
+            move(
+                    IntStream.range(0, edges.size())
+                            .mapToObj(this::of)
+                            .map(ids -> ids.get(random.nextInt(ids.size())))
+                            .toList(),
+                    false);
         }
     }
 
@@ -133,7 +168,9 @@ final class Roaming implements AutoCloseable {
         }
         for (String id : ids) {
             try {
-                Connack connack = client(id).reconnected.get(MOVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                Connack connack = client(id)
+                        .reconnected
+                        .get(begin + MOVE_TIMEOUT.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
                 moves.add(new Move(connack.sessionPresent(), fromKilledEdge, (connack.at() - begin) / 1e6));
                 interrupted(List.of(id), begin, connack.at());
             } catch (ExecutionException | TimeoutException e) {

@@ -6,6 +6,7 @@ import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.guarantee.PublishLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ final class Soak {
     private final ChaosStack stack;
     private final Roaming roaming;
     private final ChaosLoad load;
-    private final PublishLoop publishLoop;
+    private final int rate;
     private final Churn churn;
     private final Progress progress;
     private final ResourceSamples samples = new ResourceSamples();
@@ -59,17 +60,11 @@ final class Soak {
     private final List<String> violations = new ArrayList<>();
     private final List<Long> churnRounds = new ArrayList<>();
 
-    private Soak(
-            ChaosStack stack,
-            Roaming roaming,
-            ChaosLoad load,
-            PublishLoop publishLoop,
-            Churn churn,
-            Progress progress) {
+    private Soak(ChaosStack stack, Roaming roaming, ChaosLoad load, int rate, Churn churn, Progress progress) {
         this.stack = stack;
         this.roaming = roaming;
         this.load = load;
-        this.publishLoop = publishLoop;
+        this.rate = rate;
         this.churn = churn;
         this.progress = progress;
     }
@@ -87,12 +82,11 @@ final class Soak {
                 Roaming roaming = new Roaming(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);
                 Fleet fleet = new Fleet(city, seed);
-                Churn churn = new Churn(stack, city, seed);
-                PublishLoop publishLoop = new PublishLoop(load, rate)) {
+                Churn churn = new Churn(stack, city, seed)) {
             shortenRetention(stack.kafka().admin());
             fleet.start(city, roaming, FIXES_PER_SECOND);
             churn.start();
-            new Soak(stack, roaming, load, publishLoop, churn, progress).run(duration, fleet, result);
+            new Soak(stack, roaming, load, rate, churn, progress).run(duration, fleet, result);
         }
     }
 
@@ -131,11 +125,12 @@ final class Soak {
 
     private void period() throws MeasurementException, InterruptedException {
         long roundsBefore = churn.rounds();
-        FaultWindow window = publishLoop.begin();
-        roaming.moveAtRandom(MOVES_PER_PERIOD);
-        TimeUnit.NANOSECONDS.sleep(window.begin() + PERIOD.toNanos() - System.nanoTime());
-        publishLoop.pause();
-        publishLoop.check();
+        FaultWindow window = load.nextWindow();
+        try (PublishLoop publishing = load.startPublishing(rate)) {
+            roaming.moveAtRandom(MOVES_PER_PERIOD);
+            TimeUnit.NANOSECONDS.sleep(window.begin() + PERIOD.toNanos() - System.nanoTime());
+            publishing.finish(0, ChaosTest.TIMEOUT);
+        }
         boolean settled = load.settles(ChaosTest.TIMEOUT);
         churnRounds.add(churn.rounds() - roundsBefore);
         window.violations().forEach(this::violated);

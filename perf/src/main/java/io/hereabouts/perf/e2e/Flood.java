@@ -1,12 +1,17 @@
 package io.hereabouts.perf.e2e;
 
 import com.hivemq.client.mqtt.datatypes.MqttTopic;
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -18,9 +23,10 @@ import java.util.function.BooleanSupplier;
 final class Flood implements AutoCloseable {
 
     private static final Duration SETTLE = Duration.ofSeconds(5);
+    private static final int SILENT_RECEIVE_MAXIMUM = 10;
 
-    private final MqttClient publisher;
-    private final MqttClient subscriber;
+    private final MqttTestClient publisher;
+    private final MqttTestClient subscriber;
     private final Mqtt5Publish message;
     private final int window;
     private final boolean reads;
@@ -29,8 +35,8 @@ final class Flood implements AutoCloseable {
     private long published;
 
     private Flood(
-            MqttClient publisher,
-            MqttClient subscriber,
+            MqttTestClient publisher,
+            MqttTestClient subscriber,
             boolean reads,
             AtomicLong received,
             Mqtt5Publish message,
@@ -53,19 +59,27 @@ final class Flood implements AutoCloseable {
             throws MeasurementException, InterruptedException {
         AtomicLong received = new AtomicLong();
         String name = topic.replace('/', '-');
-        MqttClient subscriber = reads
-                ? MqttClient.connect(edge, name + "-reader", m -> received.incrementAndGet())
-                : MqttClient.connectWithoutAcknowledging(edge, name + "-silent");
+        MqttTestClient subscriber = reads
+                ? MqttClients.connect(edge, name + "-reader", m -> received.incrementAndGet())
+                : MqttClients.connect(
+                        MqttClients.builder(edge, name + "-silent", m -> {}).manualAcknowledgement(),
+                        Mqtt5Connect.builder()
+                                .restrictions()
+                                .receiveMaximum(SILENT_RECEIVE_MAXIMUM)
+                                .applyRestrictions()
+                                .build());
         try {
-            subscriber.subscribeOrFail(topic, 1, world.descriptor(0), "perf");
+            MqttClients.subscribe(subscriber, topic, 1, UserPropertyNames.DEFAULT.neighborhood(), world.descriptor(0));
             Mqtt5Publish message = Mqtt5Publish.builder()
                     .topic(MqttTopic.of(topic))
-                    .qos(MqttClient.qos(1))
+                    .qos(MqttPackets.qos(1))
                     .payload(new byte[payload])
-                    .userProperties(MqttClient.about(world.detectors().get(0)))
+                    .userProperties(MqttPackets.userProperties(
+                            UserPropertyNames.DEFAULT.entity(),
+                            world.detectors().get(0)))
                     .build();
             return new Flood(
-                    MqttClient.connect(edge, name + "-publisher", m -> {}),
+                    MqttClients.connect(edge, name + "-publisher", m -> {}),
                     subscriber,
                     reads,
                     received,
@@ -85,21 +99,27 @@ final class Flood implements AutoCloseable {
     void run(BooleanSupplier running) throws InterruptedException {
         Semaphore free = new Semaphore(window);
         while (running.getAsBoolean() && accepted.sum() + window >= published) {
-            free.acquire();
+            awaitAcknowledgements(free, 1);
             published++;
-            var unused = publisher.publish(message).thenAccept(ok -> {
-                if (ok) {
+            var unused = publisher.publishAsync(message).thenAccept(ack -> {
+                if (!ack.refused()) {
                     accepted.increment();
                 }
                 free.release();
             });
         }
-        free.acquire(window);
+        awaitAcknowledgements(free, window);
         if (accepted.sum() < published) {
             throw new IllegalStateException("the edge took " + accepted.sum() + " of " + published + " messages");
         }
         if (reads) {
             Quiescence.await(received::get, published, SETTLE);
+        }
+    }
+
+    private static void awaitAcknowledgements(Semaphore free, int count) throws InterruptedException {
+        if (!free.tryAcquire(count, 1, TimeUnit.MINUTES)) {
+            throw new IllegalStateException("Timed out after a minute waiting for the PUBACKs of a flood");
         }
     }
 

@@ -4,8 +4,9 @@ import com.hivemq.client.mqtt.datatypes.MqttTopic;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.perf.harness.GridWorld;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -29,7 +30,7 @@ final class QueryService implements AutoCloseable {
     private final String prefix;
     private final GridWorld world;
     private final List<Worker> workers = new ArrayList<>();
-    private final List<MqttClient> clients = new ArrayList<>();
+    private final List<MqttTestClient> clients = new ArrayList<>();
 
     private QueryService(String prefix, GridWorld world) {
         this.prefix = prefix;
@@ -50,11 +51,11 @@ final class QueryService implements AutoCloseable {
                 service.workers.add(new Worker(Executors.newSingleThreadExecutor(), zones.lookup()));
             }
             String name = prefix.replace('/', '-');
-            MqttClient out = MqttClient.connect(broker, name + "-out", m -> {});
+            MqttTestClient out = MqttClients.connect(broker, name + "-out", m -> {});
             service.clients.add(out);
-            MqttClient in = MqttClient.connect(broker, name + "-in", m -> service.received(m, out));
+            MqttTestClient in = MqttClients.connect(broker, name + "-in", m -> service.received(m, out));
             service.clients.add(in);
-            in.subscribeOrFail(prefix + "/+", qos, null, "");
+            MqttClients.subscribe(in, prefix + "/+", qos);
             return service;
         } catch (MeasurementException | RuntimeException | InterruptedException e) {
             service.close();
@@ -71,7 +72,7 @@ final class QueryService implements AutoCloseable {
         return prefix + "/zone" + zoneId.substring(zoneId.lastIndexOf('/'));
     }
 
-    private void received(Mqtt5Publish message, MqttClient out) {
+    private void received(Mqtt5Publish message, MqttTestClient out) {
         String number = message.getTopic()
                 .getLevels()
                 .get(message.getTopic().getLevels().size() - 1);
@@ -80,7 +81,7 @@ final class QueryService implements AutoCloseable {
         worker.thread().execute(() -> {
             try {
                 for (String zone : worker.queries().zonesOf(world.id(road))) {
-                    var unused = out.publish(message.extend()
+                    var unused = out.publishAsync(message.extend()
                             .topic(MqttTopic.of(levelsOf(prefix, zone) + "/" + number))
                             .build());
                 }
@@ -93,7 +94,7 @@ final class QueryService implements AutoCloseable {
 
     @Override
     public void close() {
-        clients.forEach(MqttClient::close);
+        clients.forEach(MqttTestClient::close);
         for (Worker worker : workers) {
             worker.thread().shutdown();
             try (ZoneQueries.Lookup queries = worker.queries()) {

@@ -2,7 +2,7 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.TempDirectory;
@@ -10,6 +10,8 @@ import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
 import java.time.Duration;
@@ -120,15 +122,15 @@ final class StackFixture implements AutoCloseable {
      */
     void awaitAccepted(String clientId, String descriptor) throws MeasurementException, InterruptedException {
         long begin = System.nanoTime();
-        try (MqttClient client = MqttClient.connect(edge, clientId, m -> {})) {
-            MqttClient.Answer answer = client.subscribe(clientId, 0, descriptor, "world");
+        try (MqttTestClient client = MqttClients.connect(edge, clientId, m -> {})) {
+            Ack answer = MqttClients.await("subscribe", client.subscribeAsync(clientId, 0, descriptor, "world"));
             while (answer.refused()) {
                 if (System.nanoTime() - begin > ACCEPTED_WITHIN.toNanos()) {
                     throw new MeasurementException(
-                            "the stack does not know the entities of this run: " + answer.refusal());
+                            "the stack does not know the entities of this run: " + answer.reason());
                 }
                 TimeUnit.NANOSECONDS.sleep(RETRY_NANOS);
-                answer = client.subscribe(clientId, 0, descriptor, "world");
+                answer = MqttClients.await("subscribe", client.subscribeAsync(clientId, 0, descriptor, "world"));
             }
         }
     }

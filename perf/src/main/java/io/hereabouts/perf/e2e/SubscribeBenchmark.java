@@ -4,12 +4,16 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -73,7 +77,7 @@ final class SubscribeBenchmark extends Benchmark {
     private int entities = 50;
 
     private final String prefix = RunId.random().prefix();
-    private final Map<Kind, MqttClient> clients = new EnumMap<>(Kind.class);
+    private final Map<Kind, MqttTestClient> clients = new EnumMap<>(Kind.class);
     private final Semaphore arrivals = new Semaphore(0);
     private final LongAdder unexpected = new LongAdder();
     private volatile String awaited = "";
@@ -90,7 +94,7 @@ final class SubscribeBenchmark extends Benchmark {
                 connect(fixture.edge(), second);
                 measure(world, result);
             } finally {
-                clients.values().forEach(MqttClient::close);
+                clients.values().forEach(MqttTestClient::close);
             }
         }
     }
@@ -98,7 +102,7 @@ final class SubscribeBenchmark extends Benchmark {
     private void connect(MqttAddress first, MqttAddress second) throws MeasurementException, InterruptedException {
         for (Kind kind : Kind.values()) {
             String id = prefix.replace('/', '-') + "-" + kind.name().toLowerCase(Locale.ROOT);
-            clients.put(kind, MqttClient.connect(kind == Kind.NEW ? second : first, id, this::received));
+            clients.put(kind, MqttClients.connect(kind == Kind.NEW ? second : first, id, this::received));
         }
     }
 
@@ -145,16 +149,20 @@ final class SubscribeBenchmark extends Benchmark {
         }
         for (int s = 0; s < subscriptions; s++) {
             int n = neighborhoods++;
+            String descriptor = world.descriptor(n);
             for (Kind kind : Kind.values()) {
-                MqttClient client = client(kind);
-                MqttClient.Answer answer = kind == Kind.PLAIN
-                        ? client.subscribe(prefix + "/plain/" + n, QOS, null, "")
-                        : client.subscribe(prefix + "/spatial", QOS, world.descriptor(n), "n" + n);
+                MqttTestClient client = client(kind);
+                long begin = System.nanoTime();
+                Ack answer = MqttClients.await(
+                        "subscribe",
+                        kind == Kind.PLAIN
+                                ? client.subscribeAsync(prefix + "/plain/" + n, QOS)
+                                : client.subscribeAsync(prefix + "/spatial", QOS, descriptor, "n" + n));
                 if (answer.refused()) {
-                    progress.line("refused: " + answer.refusal());
+                    progress.line("refused: " + answer.reason());
                 } else {
                     accepted++;
-                    histogram(micros, kind).recordValue(answer.nanos() / 1_000);
+                    histogram(micros, kind).recordValue((System.nanoTime() - begin) / 1_000);
                 }
             }
             verifyDelivery("n" + n, world.detectors().get(random.nextInt(entities)));
@@ -167,12 +175,7 @@ final class SubscribeBenchmark extends Benchmark {
         unexpected.add(arrivals.drainPermits());
         awaited = neighborhood;
 
-        var unused = client(Kind.PLAIN)
-                .publish(Mqtt5Publish.builder()
-                        .topic(prefix + "/spatial")
-                        .qos(MqttClient.qos(QOS))
-                        .userProperties(MqttClient.about(entity))
-                        .build());
+        var unused = client(Kind.PLAIN).publishAsync(prefix + "/spatial", QOS, "", entity);
         for (int copy = 0; copy < 3; copy++) {
             if (arrivals.tryAcquire(ARRIVAL_SECONDS, TimeUnit.SECONDS)) {
                 arrived++;
@@ -181,14 +184,16 @@ final class SubscribeBenchmark extends Benchmark {
     }
 
     private void received(Mqtt5Publish message) {
-        if (message.getTopic().toString().equals(prefix + "/spatial") && MqttClient.isIn(message, awaited)) {
+        if (message.getTopic().toString().equals(prefix + "/spatial")
+                && MqttPackets.propertyValues(message, UserPropertyNames.DEFAULT.neighborhoodId())
+                        .contains(awaited)) {
             arrivals.release();
         } else {
             unexpected.increment();
         }
     }
 
-    private MqttClient client(Kind kind) {
+    private MqttTestClient client(Kind kind) {
         return Objects.requireNonNull(clients.get(kind));
     }
 

@@ -1,7 +1,8 @@
 package io.hereabouts.perf.world;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.testkit.mqtt.MqttPackets;
 import java.nio.charset.StandardCharsets;
 
 /** Records the numbered publications that arrive by one neighborhood. Thread-safe. */
@@ -21,7 +22,8 @@ final class Arrivals {
     }
 
     synchronized void received(Mqtt5Publish message) {
-        if (MqttClient.isIn(message, neighborhood)) {
+        if (MqttPackets.propertyValues(message, UserPropertyNames.DEFAULT.neighborhoodId())
+                .contains(neighborhood)) {
             lastAt = System.nanoTime();
             firstAt = count++ == 0 ? lastAt : firstAt;
             lastNumber = Integer.parseInt(new String(message.getPayloadAsBytes(), StandardCharsets.UTF_8));

@@ -1,20 +1,19 @@
 package io.hereabouts.perf.world;
 
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.launcher.WorldTarget;
 import io.hereabouts.perf.harness.GridWorld;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +44,7 @@ final class ChangeRun implements AutoCloseable {
     private final GridWorld world;
     private final MeterRegistry meters;
     private final Arrivals arrivals = new Arrivals();
-    private final List<MqttClient> clients = new ArrayList<>();
+    private final List<MqttTestClient> clients = new ArrayList<>();
     private int published;
     private int probes;
     private int probesDelivered;
@@ -63,7 +62,7 @@ final class ChangeRun implements AutoCloseable {
     void measure(MqttAddress edge, WorldTarget target, int roundCount, Result.Builder result)
             throws MeasurementException, InterruptedException, WorldUnavailableException {
         subscribe(edge);
-        MqttClient publisher = MqttClient.connect(edge, "perf-publisher", message -> {});
+        MqttTestClient publisher = MqttClients.connect(edge, "perf-publisher", message -> {});
         clients.add(publisher);
         List<Round> rounds = new ArrayList<>();
         for (int r = 0; r <= roundCount; r++) {
@@ -97,7 +96,7 @@ final class ChangeRun implements AutoCloseable {
         try {
             List<Future<Integer>> shares = new ArrayList<>();
             for (int s = 0; s < SUBSCRIBERS; s++) {
-                MqttClient client = MqttClient.connect(edge, "perf-subscriber-" + s, arrivals::received);
+                MqttTestClient client = MqttClients.connect(edge, "perf-subscriber-" + s, arrivals::received);
                 clients.add(client);
                 int first = s;
                 shares.add(threads.submit(() -> subscribe(client, first)));
@@ -114,18 +113,19 @@ final class ChangeRun implements AutoCloseable {
     }
 
     /** How many were refused. */
-    private int subscribe(MqttClient client, int first) throws MeasurementException, InterruptedException {
+    private int subscribe(MqttTestClient client, int first) throws MeasurementException, InterruptedException {
         int refusals = 0;
         for (int zone = first; zone < neighborhoods; zone += SUBSCRIBERS) {
-            refusals += client.subscribe(TOPIC, 1, world.descriptor(zone), name(zone))
-                            .refused()
-                    ? 1
-                    : 0;
+            refusals +=
+                    MqttClients.await("subscribe", client.subscribeAsync(TOPIC, 1, world.descriptor(zone), name(zone)))
+                                    .refused()
+                            ? 1
+                            : 0;
         }
         return refusals;
     }
 
-    private Round round(MqttClient publisher, WorldTarget target)
+    private Round round(MqttTestClient publisher, WorldTarget target)
             throws MeasurementException, InterruptedException, WorldUnavailableException {
         Round round = new Round();
         double spared = count("unaffected");
@@ -147,7 +147,7 @@ final class ChangeRun implements AutoCloseable {
         return round;
     }
 
-    private void change(MqttClient publisher, WorldTarget target, Round round)
+    private void change(MqttTestClient publisher, WorldTarget target, Round round)
             throws MeasurementException, InterruptedException, WorldUnavailableException {
         int road = world.someRoad();
         arrivals.watch(name(world.zoneOf(road)));
@@ -172,20 +172,15 @@ final class ChangeRun implements AutoCloseable {
     }
 
     /** Publishes once; it must come by the neighborhood that the road is in. */
-    private void verifyDelivery(MqttClient publisher, int road) throws InterruptedException {
+    private void verifyDelivery(MqttTestClient publisher, int road) throws InterruptedException {
         int number = publish(publisher, road);
         probes++;
         probesDelivered += arrivals.await(number, ARRIVAL_NANOS) ? 1 : 0;
     }
 
-    private int publish(MqttClient publisher, int road) {
+    private int publish(MqttTestClient publisher, int road) {
         int number = published++;
-        var unused = publisher.publish(Mqtt5Publish.builder()
-                .topic(TOPIC)
-                .qos(MqttClient.qos(1))
-                .payload(String.valueOf(number).getBytes(StandardCharsets.UTF_8))
-                .userProperties(MqttClient.about(world.id(road)))
-                .build());
+        var unused = publisher.publishAsync(TOPIC, 1, String.valueOf(number), world.id(road));
         return number;
     }
 
@@ -229,6 +224,6 @@ final class ChangeRun implements AutoCloseable {
 
     @Override
     public void close() {
-        clients.forEach(MqttClient::close);
+        clients.forEach(MqttTestClient::close);
     }
 }

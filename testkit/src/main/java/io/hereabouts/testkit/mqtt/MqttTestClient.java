@@ -43,10 +43,16 @@ public final class MqttTestClient implements AutoCloseable {
     private final BlockingQueue<Mqtt5Publish> received = new LinkedBlockingQueue<>();
     private final CompletableFuture<Throwable> disconnectCause = new CompletableFuture<>();
     private final Mqtt5AsyncClient client;
+    private volatile boolean closed;
 
     private MqttTestClient(Builder builder) {
         client = builder.client
-                .addDisconnectedListener(context -> disconnectCause.complete(context.getCause()))
+                .addDisconnectedListener(context -> {
+                    disconnectCause.complete(context.getCause());
+                    if (closed) {
+                        context.getReconnector().reconnect(false);
+                    }
+                })
                 .buildAsync();
         Consumer<Mqtt5Publish> listener = builder.listener == null ? received::add : builder.listener;
         if (builder.manualAcknowledgement) {
@@ -207,10 +213,21 @@ public final class MqttTestClient implements AutoCloseable {
         return received.stream().map(MqttPackets::payload).toList();
     }
 
-    /** Disconnects if it is connected. */
+    /** Disconnects if the client is connected, and stops reconnecting. Fails if that takes more than a minute. */
     @Override
     public void close() {
-        client.disconnect().exceptionally(notConnected -> null).join();
+        closed = true;
+        boolean ended = client.disconnect()
+                .handle((disconnected, notConnected) -> true)
+                .completeOnTimeout(false, DISCONNECT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+        if (!ended) {
+            throw new IllegalStateException("Timed out after " + DISCONNECT_TIMEOUT.toSeconds() + " s disconnecting "
+                    + client.getConfig()
+                            .getClientIdentifier()
+                            .map(Object::toString)
+                            .orElse("a client"));
+        }
     }
 
     /** The options of a client. Not thread-safe. */

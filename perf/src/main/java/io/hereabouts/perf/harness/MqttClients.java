@@ -1,0 +1,81 @@
+package io.hereabouts.perf.harness;
+
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.runtime.mqtt.MqttFailures;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * Connects and subscribes {@link MqttTestClient}s for a benchmark. Each request ends after a minute or an interrupt, and
+ * a failure becomes a {@link MeasurementException}. Stateless.
+ */
+public final class MqttClients {
+    private static final long TIMEOUT_SECONDS = 60;
+
+    private MqttClients() {}
+
+    /** The options of a client of this broker. The listener gets every message, on a thread of the client. */
+    public static MqttTestClient.Builder builder(MqttAddress broker, String id, Consumer<Mqtt5Publish> listener) {
+        return MqttTestClient.builder(broker.port(), id)
+                .configure(client -> client.serverHost(broker.host()))
+                .listener(listener);
+    }
+
+    /** Connects with Clean Start. The listener gets every message, on a thread of the client. */
+    public static MqttTestClient connect(MqttAddress broker, String id, Consumer<Mqtt5Publish> listener)
+            throws MeasurementException, InterruptedException {
+        return connect(builder(broker, id, listener), Mqtt5Connect.builder().build());
+    }
+
+    /** Builds a client, sends this CONNECT, and waits for the CONNACK. */
+    public static MqttTestClient connect(MqttTestClient.Builder options, Mqtt5Connect connect)
+            throws MeasurementException, InterruptedException {
+        MqttTestClient client = options.build();
+        var config = client.async().getConfig();
+        try {
+            await(
+                    "connect to " + config.getServerHost() + ":" + config.getServerPort(),
+                    client.async().connect(connect));
+            return client;
+        } catch (MeasurementException | InterruptedException e) {
+            client.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Subscribes and waits for the SUBACK.
+     *
+     * @param userProperties names and values in turn
+     * @throws MeasurementException if the subscription is refused
+     */
+    public static void subscribe(MqttTestClient client, String topicFilter, int qos, String... userProperties)
+            throws MeasurementException, InterruptedException {
+        await(
+                "subscribe to " + topicFilter,
+                client.async().subscribe(MqttPackets.subscription(topicFilter, MqttPackets.qos(qos), userProperties)));
+    }
+
+    /**
+     * Waits for the answer to a request.
+     *
+     * @param request completes the error message "cannot …", such as {@code subscribe to a/b}
+     */
+    public static <T> T await(String request, CompletableFuture<T> answer)
+            throws MeasurementException, InterruptedException {
+        try {
+            return answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new MeasurementException("cannot " + request + ": " + MqttFailures.of(e));
+        } catch (TimeoutException e) {
+            throw new MeasurementException("cannot " + request + ": no answer within " + TIMEOUT_SECONDS + " s");
+        }
+    }
+}
