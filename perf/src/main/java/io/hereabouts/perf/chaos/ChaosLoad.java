@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -35,7 +36,8 @@ import java.util.stream.Stream;
 
 /**
  * Clients of all edges with overlapping neighborhoods and geofences, a third each at QoS 0, 1 and 2, and publishers of
- * each QoS on each edge, all with sessions that outlive their connections. What is expected comes from the oracle.
+ * each QoS on each edge, all with sessions that outlive their connections. Three quarters of the messages are about an
+ * entity, and the others are plain messages. The oracle says which copies are expected.
  */
 final class ChaosLoad implements AutoCloseable {
 
@@ -57,6 +59,13 @@ final class ChaosLoad implements AutoCloseable {
 
     private static final long POLL_MILLIS = 100;
 
+    private static final String PLAIN_PREFIX = "plain/";
+
+    /** Plain messages come in bursts to different topic names, because only messages close in time could be reordered. */
+    private static final int PLAIN_BURST = 6;
+
+    private static final int PUBLICATIONS_PER_BURST = 4 * PLAIN_BURST;
+
     private final Oracle oracle;
     private final List<String> entities;
     private final Random random;
@@ -64,6 +73,7 @@ final class ChaosLoad implements AutoCloseable {
     private final List<Publisher> publishers = new ArrayList<>();
     private final BitSet[] received = new BitSet[CLIENTS];
     private final AtomicLongArray lateDuplicates = new AtomicLongArray(QOS);
+    private final AtomicLongArray plainCopies = new AtomicLongArray(QOS);
     private final AtomicLong late = new AtomicLong();
     private volatile long lastArrival = System.nanoTime();
     private volatile FaultWindow window;
@@ -89,7 +99,14 @@ final class ChaosLoad implements AutoCloseable {
     static ChaosLoad open(SeededCity city, long seed, Roaming roaming)
             throws MeasurementException, InterruptedException {
         CityClients who = new CityClients(city, CLIENTS, c -> c / ChaosStack.EDGES % QOS, CityClients.Weight.FULL);
-        Map<Subscribed, String> subscriptions = who.subscriptions(ChaosLoad::parsed);
+        Map<Subscribed, String> subscriptions = new LinkedHashMap<>(who.subscriptions(ChaosLoad::parsed));
+        // Each edge has one subscriber of plain messages at QoS 1 and one at QoS 2.
+        for (int c = ChaosStack.EDGES; c < QOS * ChaosStack.EDGES; c++) {
+            subscriptions.put(
+                    Subscribed.plain(
+                            CityClients.name(c), PLAIN_PREFIX + "#", who.qos().applyAsInt(c)),
+                    "");
+        }
         ChaosLoad load = new ChaosLoad(city, seed, who, subscriptions);
         try {
             for (int c = 0; c < CLIENTS; c++) {
@@ -190,8 +207,23 @@ final class ChaosLoad implements AutoCloseable {
 
     private int publish() {
         settleQos0();
+        if (next % PUBLICATIONS_PER_BURST == 0) {
+            publishPlainBurst();
+            return PLAIN_BURST;
+        }
         publishAboutEntity();
         return 1;
+    }
+
+    private void publishPlainBurst() {
+        Publisher by = publishers.get(next / PUBLICATIONS_PER_BURST % publishers.size());
+        for (int topic = 0; topic < PLAIN_BURST; topic++) {
+            int number = next++;
+            Published publication =
+                    new Published(String.valueOf(number), by.name(), PLAIN_PREFIX + topic, null, by.qos());
+            window.publishing(publication);
+            by.publish(window, number, publication);
+        }
     }
 
     private void publishAboutEntity() {
@@ -257,6 +289,9 @@ final class ChaosLoad implements AutoCloseable {
                         qos),
                 String.join(",", MqttPackets.propertyValues(message, NAMES.publicationId())))) {
             isNew(client, number);
+            if (message.getTopic().toString().startsWith(PLAIN_PREFIX)) {
+                plainCopies.incrementAndGet(qos);
+            }
         }
     }
 
@@ -266,6 +301,11 @@ final class ChaosLoad implements AutoCloseable {
             received[client].set(number);
             return isNew;
         }
+    }
+
+    /** The copies of plain messages that have arrived with this QoS, without duplicates. */
+    long plainCopies(int qos) {
+        return plainCopies.get(qos);
     }
 
     /** Publications so far. */

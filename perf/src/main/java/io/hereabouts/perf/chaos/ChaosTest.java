@@ -34,6 +34,9 @@ final class ChaosTest {
     /** So long a stack may take to recover by itself; and so long copies may be in flight. */
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    /** The time that wills may still take after the stack has recovered. */
+    private static final Duration PRESENCE_TIMEOUT = Duration.ofMinutes(1);
+
     /**
      * What was handed over in a commit interval of 1 s, with as much again because the machine may be slow. What is in flight to an
      * edge or its clients is less.
@@ -46,6 +49,7 @@ final class ChaosTest {
     private final ChaosStack stack;
     private final Roaming roaming;
     private final ChaosLoad load;
+    private final Presence presence;
     private final int rate;
     private final DropCounters counters = new DropCounters();
     private final Result.Builder result;
@@ -56,10 +60,17 @@ final class ChaosTest {
     private Map<DropCounters.Drop, Long> countedBefore = Map.of();
 
     private ChaosTest(
-            ChaosStack stack, Roaming roaming, ChaosLoad load, int rate, Result.Builder result, Progress progress) {
+            ChaosStack stack,
+            Roaming roaming,
+            ChaosLoad load,
+            Presence presence,
+            int rate,
+            Result.Builder result,
+            Progress progress) {
         this.stack = stack;
         this.roaming = roaming;
         this.load = load;
+        this.presence = presence;
         this.rate = rate;
         this.result = result;
         this.progress = progress;
@@ -83,12 +94,14 @@ final class ChaosTest {
         try (ChaosStack stack = ChaosStack.start(city, layout, progress);
                 Roaming roaming = new Roaming(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);
-                Fleet fleet = new Fleet(city, seed)) {
+                Fleet fleet = new Fleet(city, seed);
+                Presence presence = new Presence(stack.addresses())) {
             if (layout.brokers() > 1) {
                 checkDurability(stack.wiring(), result);
             }
+            presence.start();
             fleet.start(city, roaming, FIXES_PER_SECOND);
-            new ChaosTest(stack, roaming, load, rate, result, progress).run(schedule, fleet);
+            new ChaosTest(stack, roaming, load, presence, rate, result, progress).run(schedule, fleet);
         }
     }
 
@@ -136,6 +149,7 @@ final class ChaosTest {
         if (!settled) {
             throw timedOut("all QoS 1 and 2 messages to be acknowledged and delivered");
         }
+        violated(step, presence.verify(PRESENCE_TIMEOUT));
     }
 
     /** Returns the seconds from the start of the fault until the stack had recovered. */
@@ -144,7 +158,7 @@ final class ChaosTest {
         counters.scrape(stack.edges());
         progress.line(String.format(Locale.ROOT, "%2d  %s", step.number(), step.what()));
         long then = System.nanoTime();
-        new FaultInjector(stack, roaming, load, counters).inject(step);
+        new FaultInjector(stack, roaming, load, presence, counters).inject(step);
         double recovery = (awaitRecovery(publishing, "the fault") - then) / 1e9;
         if (step.fault() == Fault.BROKER) {
             String line = String.format(
@@ -212,7 +226,8 @@ final class ChaosTest {
         for (QosTotals totals : sums) {
             String name = "QoS " + totals.qos();
             totals.dropped().forEach((reason, count) -> result.figure(copies(name + ", dropped: " + reason, count)));
-            result.figure(copies(name + ", in doubt", totals.inDoubt()))
+            result.figure(copies(name + ", plain messages delivered", load.plainCopies(totals.qos())))
+                    .figure(copies(name + ", in doubt", totals.inDoubt()))
                     .figure(copies(
                             name + ", duplicates, redelivered",
                             totals.duplicates().redelivered()))
@@ -227,6 +242,7 @@ final class ChaosTest {
                             totals.expected(),
                             totals.delivered() + totals.totalDropped());
         }
+        presence.report(result);
         reportMoves(roaming.moves());
         long lateDuplicates = load.lateDuplicates(2);
         result.invariant("QoS 2: duplicates after the fault window was closed", 0, lateDuplicates)

@@ -12,13 +12,15 @@ final class FaultInjector {
     private final ChaosStack stack;
     private final Roaming roaming;
     private final ChaosLoad load;
+    private final Presence presence;
     private final DropCounters counters;
 
     /** @param counters are scraped just before an edge is killed */
-    FaultInjector(ChaosStack stack, Roaming roaming, ChaosLoad load, DropCounters counters) {
+    FaultInjector(ChaosStack stack, Roaming roaming, ChaosLoad load, Presence presence, DropCounters counters) {
         this.stack = stack;
         this.roaming = roaming;
         this.load = load;
+        this.presence = presence;
         this.counters = counters;
     }
 
@@ -26,6 +28,7 @@ final class FaultInjector {
     void inject(Step step) throws MeasurementException, InterruptedException {
         ChildProcess process = stack.process(step.part());
         roaming.moveAtRandom(step.moves());
+        presence.beforeFault();
         switch (step.fault()) {
             case MOVE -> {}
             case EDGE, DISK -> killEdge(step);

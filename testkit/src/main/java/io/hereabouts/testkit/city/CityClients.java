@@ -42,8 +42,7 @@ public record CityClients(SeededCity city, int count, IntUnaryOperator qos, Weig
 
     /**
      * What they subscribe to, with the descriptor, empty for a plain topic filter. Neighborhoods of one client overlap
-     * with its others and with those of the next. Plain topic filters come first: their SUBACK waits for the routers
-     * for only 2 s, so on a busy machine what is published right after it may miss them.
+     * with its others and with those of the next.
      */
     public Map<Subscribed, String> subscriptions(Function<String, NeighborhoodDescriptor> parser) {
         Map<Subscribed, String> subscriptions = new LinkedHashMap<>();

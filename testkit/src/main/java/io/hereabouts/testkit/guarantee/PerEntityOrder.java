@@ -11,9 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Per entity, publisher and QoS, every client gets publications in the order they were published. Publications without
- * entity are ordered per topic name instead, as MQTT has it. Duplicates are ignored: {@link NoDuplicateDelivery}
- * counts them.
+ * Per entity, publisher and QoS, every client gets publications in the order they were published. The publications of one
+ * publisher without an entity are ordered among each other, across all topic names. Duplicates are ignored:
+ * {@link NoDuplicateDelivery} counts them.
  */
 public final class PerEntityOrder implements Guarantee {
 
@@ -40,8 +40,7 @@ public final class PerEntityOrder implements Guarantee {
             return;
         }
         Published p = position.publication();
-        Stream stream = new Stream(
-                delivery.client(), p.publisher(), p.qos(), p.entity(), p.entity() == null ? p.topic() : null);
+        Stream stream = new Stream(delivery.client(), p.publisher(), p.qos(), p.entity());
         Position before = last.get(stream);
         if (before != null && before.number() > position.number()) {
             violations.add("client " + delivery.client() + " got publication " + p.id() + " after "
@@ -59,5 +58,5 @@ public final class PerEntityOrder implements Guarantee {
 
     private record Position(long number, Published publication) {}
 
-    private record Stream(String client, String publisher, int qos, @Nullable String entity, @Nullable String topic) {}
+    private record Stream(String client, String publisher, int qos, @Nullable String entity) {}
 }

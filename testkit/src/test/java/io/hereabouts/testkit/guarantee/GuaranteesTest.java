@@ -86,13 +86,13 @@ class GuaranteesTest {
     }
 
     @Test
-    void wrongOrderOfPlainPublicationsShouldBeAViolationPerTopic() {
+    void wrongOrderOfPlainPublicationsShouldBeAViolationAcrossTopics() {
         PerEntityOrder g = new PerEntityOrder();
         publish(g, new Published("x1", "pub", "x", null, 0));
         publish(g, new Published("y", "pub", "y", null, 0));
         publish(g, new Published("x2", "pub", "x", null, 0));
-        List.of("y", "x2", "x1").forEach(id -> g.delivered(delivery(id, "a", 0)));
-        assertThat(g.violations()).singleElement().asString().contains("x1 after x2", "topic x");
+        List.of("y", "x1", "x2").forEach(id -> g.delivered(delivery(id, "a", 0)));
+        assertThat(g.violations()).singleElement().asString().contains("x1 after y", "topic x");
     }
 
     @Test
