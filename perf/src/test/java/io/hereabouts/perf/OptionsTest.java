@@ -29,6 +29,8 @@ class OptionsTest {
                 "e2e subscribe --subscriptions 0 --entities 1001|--subscriptions is 0&--entities is 1001",
                 "e2e publish --kafka 127.0.0.1:9092|--kafka and --mqtt belong together",
                 "e2e publish --mqtt 127.0.0.1:1883|--kafka and --mqtt belong together",
+                "e2e publish --earlier-build nowhere|--earlier-build is nowhere, expected the lib directory",
+                "e2e publish --earlier-build lib --plain 127.0.0.1:1883|expected neither --kafka nor --plain",
                 "chaos --brokers 2|--brokers is 2, expected 1 or 3",
                 "chaos --faults edge,broker|the fault broker needs --brokers 3",
                 "chaos --soak --faults edge|--soak has no faults",

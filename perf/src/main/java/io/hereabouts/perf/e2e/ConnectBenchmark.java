@@ -47,8 +47,8 @@ final class ConnectBenchmark extends Benchmark {
     private static final String OUTPUT = "perf.out";
     private static final Duration QUIET = Duration.ofSeconds(20);
 
-    @Option(names = "--publications", description = "of a round; at most what an edge queues for a client")
-    @Range(max = 100_000)
+    @Option(names = "--publications", description = "publications per round")
+    @Range(max = 100_000_000)
     private int publications = 100_000;
 
     @Option(names = "--warm-up", description = "rounds that are not measured")

@@ -30,10 +30,17 @@ final class LoadCandidate {
     private final String name;
     private final Load load;
     private final List<Cost> costs;
+    private final int sharingWarmUp;
     private final List<Round> rounds = new ArrayList<>();
     private final Map<Figure, List<Double>> values = new LinkedHashMap<>();
 
     LoadCandidate(String name, Load load, List<Cost> costs) {
+        this(name, load, costs, 1);
+    }
+
+    /** @param sharingWarmUp the number of candidates that use the same broker and divide its warm-up time among them */
+    LoadCandidate(String name, Load load, List<Cost> costs, int sharingWarmUp) {
+        this.sharingWarmUp = sharingWarmUp;
         this.name = name;
         this.load = load;
         this.costs = costs;
@@ -45,7 +52,8 @@ final class LoadCandidate {
         if (options.warmUp > 0) {
             for (LoadCandidate each : candidates) {
                 progress.line("warm-up: " + each.name);
-                each.rounds.add(each.load.atFullSpeed(options.window, Duration.ofSeconds(options.warmUp)));
+                each.rounds.add(each.load.atFullSpeed(
+                        options.window, Duration.ofSeconds(options.warmUp).dividedBy(each.sharingWarmUp)));
             }
         }
         for (int r = 1; r <= options.rounds; r++) {

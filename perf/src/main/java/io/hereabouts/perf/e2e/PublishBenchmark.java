@@ -1,15 +1,21 @@
 package io.hereabouts.perf.e2e;
 
 import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.replay.mqtt.MqttAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,13 +24,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "publish",
         description = {
-            "Measures latency and throughput from one publisher to its subscribers.",
-            "The baseline is the same clients on HiveMQ CE in memory, without Hereabouts."
+            "Measures latency and throughput from one publisher to its subscribers, with and without an entity.",
+            "The baseline is the same clients on HiveMQ CE in memory, without Hereabouts, or on an earlier build."
         })
 final class PublishBenchmark extends Benchmark {
     private static final double MAX_TIMES_PLAIN = 4;
     private static final double MAX_MILLIS = 3;
     private static final int TARGET_RATE = 1_000;
+    private static final double MIN_SHARE_OF_EARLIER = 0.9;
+    private static final double MIN_SHARE_WITHOUT_ENTITY = 0.8;
 
     /** The throughput ÷ the baseline's that is required, and that is aimed at. */
     private record Share(int qos, int subscribers, double floor, double aim) {}
@@ -49,56 +57,112 @@ final class PublishBenchmark extends Benchmark {
     @Range(max = TinyWorld.MAX_DETECTORS)
     private int entities = 50;
 
+    @Option(
+            names = "--earlier-build",
+            paramLabel = "DIR",
+            description = "the lib directory of a build that is the baseline in place of HiveMQ CE")
+    private @Nullable Path earlierBuild;
+
+    private final RunId run = RunId.random();
+
+    @Override
+    protected Map<String, String> parameters() {
+        if (earlierBuild == null) {
+            return Map.of();
+        }
+        if (stack.kafka() != null || baseline.plain().isPresent()) {
+            throw new IllegalArgumentException(
+                    "--earlier-build starts both stacks, expected neither --kafka nor --plain");
+        }
+        if (!Files.isDirectory(earlierBuild.resolve("perf"))) {
+            throw new IllegalArgumentException("--earlier-build is " + earlierBuild
+                    + ", expected the lib directory of a build, which contains perf/");
+        }
+        return Map.of("baseline", "an earlier build");
+    }
+
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
-        RunId run = RunId.random();
-        try (StackFixture fixture = StackFixture.open(stack, progress)) {
-            MqttAddress plainBroker = plainBroker(fixture, result);
-            progress.line("adding " + entities + " entities, ids " + run.prefix() + "/…");
-            try (TinyWorld world = TinyWorld.add(fixture, run.prefix(), entities);
-                    Load spatial = Load.open(fixture.edge(), plan(run, world, true));
-                    Load plain = Load.open(plainBroker, plan(run, world, false))) {
-                LoadCandidate ours = candidate("stack", spatial, fixture::stackCpu);
-                LoadCandidate theirs = candidate("plain", plain, fixture::plainCpu);
-                LoadCandidate.compare(List.of(ours, theirs), load, progress, result);
-                if (load.rate == TARGET_RATE) {
-                    result.target(Target.atMost(MAX_TIMES_PLAIN, ours.p50Ratio(theirs)))
-                            .target(Target.atMost(MAX_MILLIS, ours.p50()));
-                }
-                SHARES.stream()
-                        .filter(share -> share.qos() == baseline.qos && share.subscribers() == subscribers)
-                        // targets are upper limits, so this one is of the inverse
-                        .forEach(share -> result.target(Target.atMost(1 / share.floor(), theirs.throughputRatio(ours)))
-                                .note("throughput, stack ÷ plain: at least " + share.floor() + ", aim " + share.aim()));
+        try (StackFixture fixture = StackFixture.open(stack, progress);
+                TinyWorld world = addWorld(fixture);
+                Load entityLoad = open(fixture.edge(), world, true);
+                Load plainLoad = open(fixture.edge(), world, false)) {
+            LoadCandidate withEntity = new LoadCandidate("stack", entityLoad, cpu(fixture::stackCpu), 2);
+            LoadCandidate noEntity = new LoadCandidate("no entity", plainLoad, cpu(fixture::stackCpu), 2);
+            if (earlierBuild != null) {
+                compareWithEarlierBuild(withEntity, noEntity, result);
+            } else if (fixture.isExternal() && baseline.plain().isEmpty()) {
+                LoadCandidate.compare(List.of(withEntity, noEntity), load, progress, result);
+                result.note("no plain broker was named, so all messages are on the stack's own edge");
+            } else {
+                compareWithPlainBroker(fixture, world, withEntity, noEntity, result);
             }
+            requireThroughput(noEntity, withEntity, MIN_SHARE_WITHOUT_ENTITY, 1, result);
         }
         result.note("latency: from when a message was due to its arrival at each subscriber; open loop at " + load.rate
                         + "/s")
                 .note("throughput: closed loop, " + load.window + " publications in flight");
     }
 
-    private MqttAddress plainBroker(StackFixture fixture, Result.Builder result)
+    private void compareWithEarlierBuild(LoadCandidate withEntity, LoadCandidate noEntity, Result.Builder result)
+            throws MeasurementException, InterruptedException {
+        try (StackFixture fixture = StackFixture.open(stack, earlierBuild, progress);
+                TinyWorld world = addWorld(fixture);
+                Load clients = open(fixture.edge(), world, true)) {
+            LoadCandidate earlier = new LoadCandidate("earlier build", clients, cpu(fixture::stackCpu));
+            LoadCandidate.compare(List.of(withEntity, noEntity, earlier), load, progress, result);
+            requireThroughput(withEntity, earlier, MIN_SHARE_OF_EARLIER, 1, result);
+            requireThroughput(noEntity, earlier, MIN_SHARE_WITHOUT_ENTITY, 1, result);
+        }
+    }
+
+    private void compareWithPlainBroker(
+            StackFixture fixture,
+            TinyWorld world,
+            LoadCandidate withEntity,
+            LoadCandidate noEntity,
+            Result.Builder result)
             throws MeasurementException, InterruptedException {
         Optional<MqttAddress> named = baseline.plain();
-        if (named.isPresent()) {
-            return named.get();
+        try (Load clients =
+                Load.open(named.isPresent() ? named.get() : fixture.plainBroker(), plan("plain", world, false))) {
+            LoadCandidate plain = new LoadCandidate("plain", clients, cpu(fixture::plainCpu));
+            LoadCandidate.compare(List.of(withEntity, noEntity, plain), load, progress, result);
+            if (load.rate == TARGET_RATE) {
+                result.target(Target.atMost(MAX_TIMES_PLAIN, withEntity.p50Ratio(plain)))
+                        .target(Target.atMost(MAX_MILLIS, withEntity.p50()));
+            }
+            SHARES.stream()
+                    .filter(share -> share.qos() == baseline.qos && share.subscribers() == subscribers)
+                    .forEach(share -> requireThroughput(withEntity, plain, share.floor(), share.aim(), result));
         }
-        if (fixture.isExternal()) {
-            result.note(
-                    "plain: no plain broker was named, so these are messages without entity on the stack's own edge");
-            return fixture.edge();
-        }
-        return fixture.plainBroker();
     }
 
-    private Load.Plan plan(RunId run, TinyWorld world, boolean spatial) {
-        return Load.Plan.ofAll(
-                run, spatial ? "spatial" : "plain", world, spatial, subscribers, baseline.qos, load.payload, seed);
+    private static void requireThroughput(
+            LoadCandidate candidate, LoadCandidate reference, double floor, double aim, Result.Builder result) {
+        Measurement ratio = candidate.throughputRatio(reference);
+        // Targets are upper limits, so the target is the inverse ratio.
+        result.target(Target.atMost(1 / floor, reference.throughputRatio(candidate)))
+                .note(String.format(
+                        Locale.ROOT, "%s: %.2f; at least %.1f, aim %.1f", ratio.of(), ratio.median(), floor, aim));
     }
 
-    private static LoadCandidate candidate(String name, Load clients, Supplier<Optional<Duration>> cpu) {
-        Supplier<Optional<Double>> micros = () -> cpu.get().map(time -> time.toNanos() / 1e3);
-        return new LoadCandidate(
-                name, clients, List.of(new LoadCandidate.Cost("process CPU per publication", "µs", micros)));
+    private TinyWorld addWorld(StackFixture fixture) throws MeasurementException, InterruptedException {
+        progress.line("adding " + entities + " entities, ids " + run.prefix() + "/…");
+        return TinyWorld.add(fixture, run.prefix(), entities);
+    }
+
+    private Load open(MqttAddress edge, TinyWorld world, boolean withEntity)
+            throws MeasurementException, InterruptedException {
+        return Load.open(edge, plan(withEntity ? "spatial" : "no-entity", world, withEntity));
+    }
+
+    private Load.Plan plan(String topic, TinyWorld world, boolean withEntity) {
+        return Load.Plan.ofAll(run, topic, world, withEntity, subscribers, baseline.qos, load.payload, seed);
+    }
+
+    private static List<LoadCandidate.Cost> cpu(Supplier<Optional<Duration>> cpuTime) {
+        Supplier<Optional<Double>> micros = () -> cpuTime.get().map(time -> time.toNanos() / 1e3);
+        return List.of(new LoadCandidate.Cost("process CPU per publication", "µs", micros));
     }
 }

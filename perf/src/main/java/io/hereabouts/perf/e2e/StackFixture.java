@@ -14,6 +14,7 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -40,7 +41,7 @@ final class StackFixture implements AutoCloseable {
     private @Nullable ChildProcess stack;
     private final boolean isExternal;
 
-    private StackFixture(StackOptions options, TempDirectory directory, Progress progress)
+    private StackFixture(StackOptions options, @Nullable Path lib, TempDirectory directory, Progress progress)
             throws MeasurementException, InterruptedException {
         this.directory = directory;
         this.progress = progress;
@@ -51,13 +52,13 @@ final class StackFixture implements AutoCloseable {
             this.edge = Objects.requireNonNull(options.mqtt());
             return;
         }
-        progress.line("starting a stack");
+        progress.line(lib == null ? "starting a stack" : "starting a stack from " + lib);
         Map<String, String> own = new HashMap<>(settings);
         own.putAll(Map.of(
                 "data", directory.path().resolve("stack").toString(),
                 "kafka.port", "0",
                 "mqtt.port", "0"));
-        ChildProcess child = keep(Processes.stack(own));
+        ChildProcess child = keep(lib == null ? Processes.stack(own) : Processes.stack(lib, own));
         this.stack = child;
         settings.put("kafka.bootstrap-servers", child.endpoint("kafka"));
         this.edge = new MqttAddress(LOOPBACK, child.port("mqtt"));
@@ -70,9 +71,15 @@ final class StackFixture implements AutoCloseable {
      */
     static StackFixture open(StackOptions options, Progress progress)
             throws MeasurementException, InterruptedException {
+        return open(options, null, progress);
+    }
+
+    /** Opens a stack of the build with this {@code lib} directory, or of this build if it is null. */
+    static StackFixture open(StackOptions options, @Nullable Path lib, Progress progress)
+            throws MeasurementException, InterruptedException {
         TempDirectory directory = TempDirectory.create();
         try {
-            StackFixture fixture = new StackFixture(options, directory, progress);
+            StackFixture fixture = new StackFixture(options, lib, directory, progress);
             if (fixture.isExternal()) {
                 ForeignTraffic.refuse(fixture.wiring());
             }

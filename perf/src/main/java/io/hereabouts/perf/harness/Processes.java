@@ -4,6 +4,7 @@ import io.hereabouts.launcher.Component.Kind;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
+import java.io.File;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -70,6 +71,14 @@ public final class Processes {
     /** The embedded stack. */
     public static ChildProcess stack(Map<String, String> settings) throws MeasurementException, InterruptedException {
         return startIsolated(measured(Component.STACK).settings(settings));
+    }
+
+    /** The embedded stack of another build, from its {@code lib} directory, with the same JVM options. */
+    public static ChildProcess stack(Path lib, Map<String, String> settings)
+            throws MeasurementException, InterruptedException {
+        return startIsolated(measured(Component.STACK)
+                .classPath(lib + "/*" + File.pathSeparator + lib.resolve("perf") + "/*")
+                .settings(settings));
     }
 
     /**
