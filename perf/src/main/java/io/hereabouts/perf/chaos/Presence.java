@@ -2,6 +2,7 @@ package io.hereabouts.perf.chaos;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.mqtt.message.reason.Mqtt5PubAckReasonCode;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClients;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -92,11 +94,11 @@ final class Presence implements AutoCloseable {
      */
     List<String> verify(Duration timeout) throws MeasurementException, InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
+        observers.forEach(observer -> observer.retained().clear());
         List<String> violations;
         do {
             for (Observer observer : observers) {
                 // Subscribing again makes the edge send the retained messages again.
-                observer.retained().clear();
                 MqttClients.subscribe(observer.client(), TOPIC_PREFIX + "#", 1);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -176,7 +178,16 @@ final class Presence implements AutoCloseable {
         }
 
         private void publishOnline() {
-            var unused = client.publishAsync(state(ONLINE));
+            var unused = client.publishAsync(state(ONLINE))
+                    .thenAcceptAsync(
+                            ack -> {
+                                // An edge may refuse the message while Kafka is unavailable.
+                                if (ack.code() == Mqtt5PubAckReasonCode.QUOTA_EXCEEDED.getCode()
+                                        && client.isConnected()) {
+                                    publishOnline();
+                                }
+                            },
+                            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
         }
 
         synchronized void behave(Behavior next) {
