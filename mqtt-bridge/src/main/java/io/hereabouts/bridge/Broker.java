@@ -68,9 +68,16 @@ public final class Broker {
         this.named = new NamedSubscriptions(runtime, devices, security, subscriptions.table());
         var authorizer = new SessionAuthorizer(runtime, security, table, subscriptions.table());
         var wills = new WillWriter(runtime, publishing, security::mayPublishWill);
-        var features = new Sessions.Features(
-                table, subscriptions, dispatcher, shared, wills, List.of(authorizer, statuses, named));
-        this.sessions = new Sessions(runtime, store, features, storeDown);
+        this.sessions = new Sessions(
+                runtime,
+                store,
+                table,
+                subscriptions,
+                dispatcher,
+                shared,
+                wills,
+                List.of(authorizer, statuses, named),
+                storeDown);
         this.subscribing = new SubscriptionService(
                 runtime, subscriptions, sessions.storage(), List.of(statuses, retained, named, authorizer));
         named.follow(subscribing);

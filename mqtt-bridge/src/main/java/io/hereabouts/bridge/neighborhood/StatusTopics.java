@@ -126,7 +126,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
 
     /** Statuses are not queued for an offline client, so it gets the current ones when it connects. */
     @Override
-    public void connected(String client, boolean restored) {
+    public void connected(String client) {
         if (!subscriptions.table().unroutedOf(client).isEmpty()) {
             board.sendAll(client, topic -> true);
         }

@@ -73,7 +73,7 @@ public final class EdgeMetrics {
         refusals(
                 "connect",
                 "will_second_entity will_bad_entity will_unknown_entity will_too_large will_retained_full"
-                        + " will_on_dollar_topic will_kafka_down will_buffer_full will_not_authorized bad_credentials"
+                        + " will_on_dollar_topic will_buffer_full will_not_authorized bad_credentials"
                         + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug"
                         + " location location_pinned will_location will_geofence will_event_time field_edge"
                         + " will_topic_name many_connections");

@@ -9,12 +9,8 @@ public interface SessionListener {
     /** Called when a session and its subscriptions were restored from another edge, or from an earlier run. */
     default void restored(String client) {}
 
-    /**
-     * The client's CONNACK is on its way.
-     *
-     * @param restored whether this is its first connection since its session was {@linkplain #restored restored}
-     */
-    default void connected(String client, boolean restored) {}
+    /** The client's CONNACK is on its way. */
+    default void connected(String client) {}
 
     /** Called when the client's connection has ended. Its session may continue. */
     default void offline(String client) {}

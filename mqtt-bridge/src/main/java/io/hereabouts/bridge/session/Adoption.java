@@ -7,6 +7,7 @@ import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,44 +27,51 @@ final class Adoption {
     /** All sessions are looked at so often in any case: a claim may be of an edge that has no checkpoint. */
     private static final int ROUNDS_PER_SWEEP = 60;
 
-    private final EdgeContext edge;
+    private final Peers peers;
+    private final InstantSource clock;
+    private final Duration adoptAfter;
     private long rounds;
 
     /** The edges that were down at the last look, and had no sessions. */
     private Set<String> vacant = Set.of();
 
-    Adoption(EdgeContext edge) {
-        this.edge = edge;
+    Adoption(Peers peers, InstantSource clock, Duration adoptAfter) {
+        this.peers = peers;
+        this.clock = clock;
+        this.adoptAfter = adoptAfter;
     }
 
     /** The claims to be succeeded now. To be called once in a round; linear in the sessions while one that is down has any. */
     List<StoredClaim> due() {
-        Peers peers = edge.peers();
-        Set<String> down = new HashSet<>(edge.registry().checkpoints().keySet());
+        Set<String> down = new HashSet<>(peers.registry().checkpoints().keySet());
         down.removeIf(peers::isResponsive);
         if (++rounds % ROUNDS_PER_SWEEP != 0 && vacant.containsAll(down)) {
             vacant = down;
             return List.of();
         }
-        List<StoredClaim> owners = edge.registry().clients().stream()
-                .flatMap(client -> edge.registry().owner(client).stream())
+        List<StoredClaim> owners = peers.registry().clients().stream()
+                .flatMap(client -> peers.registry().owner(client).stream())
                 .toList();
         owners.forEach(owner -> down.remove(owner.edge()));
         vacant = down;
         return owners.stream()
-                .filter(owner -> peers.isSilent(owner.edge(), edge.timing().adoptAfter())
+                .filter(owner -> peers.isSilent(owner.edge(), adoptAfter)
                         || (peers.isDown(owner.edge(), WILL_SILENCE) && hasDueWill(owner)))
                 .filter(owner -> peers.isChosen(Rendezvous.hash(owner.client()), any -> true))
                 .limit(MAX_PER_ROUND)
                 .toList();
     }
 
-    private boolean hasDueWill(StoredClaim stored) {
-        return stored.hasCursor()
+    private boolean hasDueWill(StoredClaim owner) {
+        StoredClaim stored = peers.registry().lastWithCursor(owner.client(), "").orElse(null);
+        return stored != null
                 && ClientWill.decode(stored).stream().anyMatch(will -> {
                     SessionCursor cursor = stored.cursor();
-                    return Wills.due(will, edge.disconnectedAt(stored, cursor), cursor.getExpiryInterval())
-                            <= edge.now();
+                    return Wills.due(
+                                    will,
+                                    peers.registry().disconnectedAt(stored, cursor, clock.millis()),
+                                    cursor.getExpiryInterval())
+                            <= clock.millis();
                 });
     }
 }

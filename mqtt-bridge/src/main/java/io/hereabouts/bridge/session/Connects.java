@@ -1,92 +1,100 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.bridge.session.SessionState.Transition;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
-import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes connections from their authentication to their CONNACK. That waits for the claim unless nothing depends on it,
- * for the broker, for the interests of a session that has moved, and until the session is stored. Plain MQTT needs no
- * Kafka, so a client is refused only if its session is elsewhere or its will is about an entity. Has no I/O. Owned by
- * the edge's thread.
+ * Takes authenticated connections to their CONNACK. A connection waits, in this order, until:
+ *
+ * <ol>
+ *   <li>the edge owns the client id;
+ *   <li>Kafka has the due wills of the client's earlier connections, so that no such will follows a new message;
+ *   <li>the session is stored, without those wills, so that no edge publishes them again after a crash;
+ *   <li>the interests of a resumed session are active, so that the client misses no QoS 0 message.
+ * </ol>
+ *
+ * <p>Performs no I/O. Confined to the edge loop.
  */
 final class Connects {
 
-    /** How long a CONNACK waits for what it can do without. */
-    static final long OPTIONAL_MILLIS = 2_000;
-
-    private static final long CLAIM_MILLIS = 5_000;
+    /** The longest wait for interests. Only QoS 0 depends on that wait, so the client is accepted afterwards. */
+    private static final long ACTIVATION_MILLIS = 2_000;
 
     private static final class Pending {
         final ClientConnection connection;
-        long since;
+        final long deadline;
 
-        /** Null until the connection has taken a session. */
-        @Nullable
-        Session session;
-
-        boolean resumed;
-        boolean stored;
-
-        /** The claim that it has waited for. */
+        /** The claim that the connection waits for; null while an earlier claim of this edge is being released. */
         @Nullable
         OwnClaim own;
 
-        Pending(ClientConnection connection, long since) {
+        Pending(ClientConnection connection, long deadline) {
             this.connection = connection;
-            this.since = since;
+            this.deadline = deadline;
         }
     }
 
-    private final EdgeContext edge;
     private final SessionCoordinator sessions;
+    private final SessionRegistry registry;
     private final Subscriptions subscriptions;
+    private final InstantSource clock;
+    private final long timeoutMillis;
     private final BooleanSupplier kafkaDown;
+
+    /** The connections without a CONNACK by client id, in the order of their deadlines. */
     private final Map<String, Pending> pending = new LinkedHashMap<>();
 
-    Connects(EdgeContext edge, SessionCoordinator sessions, Subscriptions subscriptions, BooleanSupplier kafkaDown) {
-        this.edge = edge;
+    /** When each client in {@link SessionState#ACTIVATING} is accepted at the latest, earliest first. */
+    private final Map<String, Long> activating = new LinkedHashMap<>();
+
+    Connects(
+            SessionCoordinator sessions,
+            SessionRegistry registry,
+            Subscriptions subscriptions,
+            InstantSource clock,
+            Duration publishTimeout,
+            BooleanSupplier kafkaDown) {
         this.sessions = sessions;
+        this.registry = registry;
         this.subscriptions = subscriptions;
+        this.clock = clock;
+        this.timeoutMillis = publishTimeout.toMillis() + HandOver.RELEASE_TIMEOUT_MILLIS;
         this.kafkaDown = kafkaDown;
     }
 
-    /** Begins with a connection whose client has no other here, or refuses it. */
+    /** Adds or refuses a connection. The client must have no other connection at this edge. */
     void add(ClientConnection connection) {
         ClientConnection.Request request = connection.request();
-        ClientWill will = request.will();
         if (sessions.belongsToAnother(request.client(), request.identity().user())) {
             refuseUser(connection);
-        } else if (will != null && !sessions.states.wills.hasCapacity(will)) {
-            connection.refuse(
-                    "will_buffer_full",
-                    ReasonCode.QUOTA_EXCEEDED,
-                    "the wills of this edge's or this user's clients take too much memory, try again later");
-        } else if (needsKafka(request) && kafkaDown.getAsBoolean()) {
-            refuseWill(connection);
-        } else {
-            pending.put(request.client(), new Pending(connection, edge.now()));
+        } else if (kafkaDown.getAsBoolean()) {
+            refuseUnavailable(connection, "Kafka does not answer, try again later");
+        } else if (!refuseIfWillDoesNotFit(connection)) {
+            pending.put(request.client(), new Pending(connection, clock.millis() + timeoutMillis));
         }
     }
 
-    /** The connection of the client that waits for its CONNACK. */
+    /** Returns the client's connection if that is waiting for its CONNACK. */
     Optional<ClientConnection> of(String client) {
         return Optional.ofNullable(pending.get(client)).map(each -> each.connection);
     }
 
     void remove(String client) {
         pending.remove(client);
+        activating.remove(client);
     }
 
-    /** A copy. */
     List<String> clients() {
         return List.copyOf(pending.keySet());
     }
@@ -97,117 +105,144 @@ final class Connects {
         if (next == null) {
             return;
         }
+        ClientConnection connection = next.connection;
         OwnClaim own = next.own;
-        if (own != null && (own.phase == OwnClaim.Phase.RELEASING || own.phase == OwnClaim.Phase.GONE)) {
-            pending.remove(client);
-            if (own.isVoid && own.claim.getAdopts() == null) {
-                refuseUser(next.connection);
-            } else if (own.isVoid) {
-                add(next.connection);
-                advance(client);
-            } else {
-                next.connection.refuse(
-                        "session_unavailable",
-                        ReasonCode.SERVER_UNAVAILABLE,
-                        "the client has connected to another edge meanwhile");
+        if (own == null) {
+            ClientConnection.Request request = connection.request();
+            own = sessions.handOver.claimIfAbsent(client, request.identity().user(), request.cleanStart(), null);
+            if (own.state() == SessionState.RELEASING) {
+                return;
             }
-        } else if (next.session == null) {
-            awaitClaim(next);
-        } else {
-            awaitStored(next, Objects.requireNonNull(own), next.session);
+            next.own = own;
+        }
+        switch (own.state()) {
+            case CLAIMING, ACQUIRING, BEGINNING, RESUMING, ONLINE -> {}
+            case EMPTY, OFFLINE -> takeSession(own, connection);
+            case ACTIVATING -> {
+                if (subscriptions.areSettled(client) || clock.millis() >= activating.getOrDefault(client, 0L)) {
+                    accept(own, connection);
+                }
+            }
+            case RELEASING, GONE -> {
+                remove(client);
+                refuseUnavailable(connection, "the client has connected to another edge meanwhile");
+            }
+            case VOID -> {
+                remove(client);
+                if (own.claim.getAdopts() == null) {
+                    refuseUser(connection);
+                } else {
+                    // Only this edge's adoption has failed. The client can still make a claim of its own.
+                    add(connection);
+                    advance(client);
+                }
+            }
         }
     }
 
-    private void awaitClaim(Pending next) {
-        ClientConnection.Request request = next.connection.request();
-        OwnClaim own = sessions.claims.get(request.client());
-        if (own == null) {
-            own = sessions.handOver.claim(request.client(), request.identity().user(), request.cleanStart(), null);
-        }
-        boolean releasing = own.phase == OwnClaim.Phase.RELEASING;
-        next.own = releasing ? null : own;
-        // an adoption may turn out to be void, and another user may have been quicker
-        boolean isUncertain =
-                !request.cleanStart() || request.identity().user() != null || own.claim.getAdopts() != null;
-        if (!releasing && (own.phase == OwnClaim.Phase.OWNED || own.session != null || !isUncertain)) {
-            take(next, own);
+    private void takeSession(OwnClaim own, ClientConnection connection) {
+        ClientConnection.Request request = connection.request();
+        // Other connections may have taken the memory while this connection waited for its claim.
+        if (refuseIfWillDoesNotFit(connection)) {
+            remove(own.client);
             return;
         }
-        long waited = edge.now() - next.since;
-        boolean mayBeNew = !releasing && (request.cleanStart() || !isStoredElsewhere(own));
-        if (mayBeNew && own.claim.getAdopts() == null && (kafkaDown.getAsBoolean() || waited >= CLAIM_MILLIS)) {
-            take(next, own);
-        } else if (kafkaDown.getAsBoolean()
-                || waited >= edge.timing().publishTimeout().toMillis() + CLAIM_MILLIS) {
-            pending.remove(request.client());
-            next.connection.refuse(
-                    "session_unavailable",
-                    ReasonCode.SERVER_UNAVAILABLE,
-                    "the session is on another edge and Kafka does not answer, try again later");
+        if (own.session != null && !isResumable(own.session, request)) {
+            sessions.lifecycle.end(own);
         }
-    }
-
-    /** A session that only this edge has claimed, and no longer has, is being deleted. */
-    private boolean isStoredElsewhere(OwnClaim own) {
-        return edge.registry().session(own.client, own.id).isPresent()
-                && edge.registry().claims(own.client).stream()
-                        .anyMatch(claim -> !claim.edge().equals(edge.id()));
-    }
-
-    private void take(Pending next, OwnClaim own) {
-        ClientConnection.Request request = next.connection.request();
-        Session session = own.session;
-        if (session != null && !isResumable(session, request)) {
-            sessions.states.end(own);
-            session = null;
+        sessions.lifecycle.wills.publishIfDue(own.client, clock.millis());
+        if (sessions.lifecycle.wills.isPublishing(own.client)) {
+            return;
         }
-        next.resumed = session != null;
-        boolean endsEarlier = own.claim.getCleanStart() || own.phase != OwnClaim.Phase.OWNED;
-        own.claim = new SessionClaim(edge.id(), request.identity().user(), endsEarlier, own.claim.getAdopts());
-        Session taken = session == null ? sessions.states.begin(own, request.identity()) : session;
-        next.session = taken;
-        next.since = edge.now();
-        next.stored = request.expirySeconds() == 0 && request.will() == null;
-        sessions.states.attach(own, taken, next.connection);
-        own.written.connectWaiter = () -> {
-            next.stored = true;
-            sessions.advance(own.client);
-        };
-        awaitStored(next, own, taken);
+        sessions.lifecycle.attach(own, connection);
+        if (isNothingToStore(own, request)) {
+            accept(own, connection);
+        } else {
+            // The task must not keep a closed connection in memory while Kafka is unavailable.
+            long number = connection.number();
+            sessions.writer.whenStored(own, () -> of(own.client)
+                    .filter(waiting -> waiting.number() == number)
+                    .ifPresent(waiting -> stored(own, waiting)));
+        }
     }
 
     private boolean isResumable(Session session, ClientConnection.Request request) {
         return !request.cleanStart()
-                && !session.isExpired(edge.now())
+                && !session.isExpired(clock.millis())
                 && session.aclDigest.equals(request.identity().aclDigest());
     }
 
-    private void awaitStored(Pending next, OwnClaim own, Session session) {
-        long waited = edge.now() - next.since;
-        boolean hurries = kafkaDown.getAsBoolean() || waited >= OPTIONAL_MILLIS;
-        if (!next.stored && needsKafka(next.connection.request())) {
-            if (kafkaDown.getAsBoolean()
-                    || waited >= edge.timing().publishTimeout().toMillis()) {
-                pending.remove(own.client);
-                refuseWill(next.connection);
-                sessions.states.detach(own, session, false, session.expirySeconds);
-            }
-        } else if (hurries || (next.stored && (!session.movedHere || subscriptions.areSettled(own.client)))) {
-            pending.remove(own.client);
-            sessions.states.online(own, session, next.connection, next.resumed);
+    /** Whether the new session leaves nothing to restore, and no earlier session or will has to be deleted. */
+    private boolean isNothingToStore(OwnClaim own, ClientConnection.Request request) {
+        return own.state() == SessionState.BEGINNING
+                && request.expirySeconds() == 0
+                && request.will() == null
+                && own.written.cursor == WrittenSession.Cursor.NONE
+                && registry.lastWithCursor(own.client, "").isEmpty();
+    }
+
+    private void stored(OwnClaim own, ClientConnection connection) {
+        if (own.state() == SessionState.BEGINNING) {
+            accept(own, connection);
+        } else {
+            own.apply(Transition.ACTIVATE);
+            activating.put(own.client, clock.millis() + ACTIVATION_MILLIS);
+            sessions.advance(own.client);
         }
     }
 
-    private static boolean needsKafka(ClientConnection.Request request) {
-        return request.will() != null;
+    private void accept(OwnClaim own, ClientConnection connection) {
+        remove(own.client);
+        sessions.lifecycle.accept(own, connection);
+    }
+
+    /**
+     * Accepts clients whose interests have become active, up to the first client that still has to wait. Interests
+     * become active roughly in the order of their requests, and {@link #tick} finds the exceptions.
+     */
+    void interestsChanged() {
+        while (!activating.isEmpty()) {
+            String client = activating.keySet().iterator().next();
+            sessions.advance(client);
+            if (activating.containsKey(client)) {
+                return;
+            }
+        }
+    }
+
+    /** Ends the waits that have timed out. */
+    void tick() {
+        List.copyOf(activating.keySet()).forEach(sessions::advance);
+        long now = clock.millis();
+        List<ClientConnection> overdue = pending.values().stream()
+                .takeWhile(each -> each.deadline <= now || kafkaDown.getAsBoolean())
+                .map(each -> each.connection)
+                .filter(connection ->
+                        !activating.containsKey(connection.request().client()))
+                .toList();
+        for (ClientConnection connection : overdue) {
+            refuseUnavailable(connection, "Kafka has not stored the session in time, try again later");
+            sessions.closed(connection, false, connection.request().expirySeconds());
+        }
+    }
+
+    private boolean refuseIfWillDoesNotFit(ClientConnection connection) {
+        ClientWill will = connection.request().will();
+        if (will == null || sessions.lifecycle.wills.hasCapacity(will)) {
+            return false;
+        }
+        connection.refuse(
+                "will_buffer_full",
+                ReasonCode.QUOTA_EXCEEDED,
+                "the wills of this edge's or this user's clients take too much memory, try again later");
+        return true;
     }
 
     private static void refuseUser(ClientConnection connection) {
         connection.refuse("takeover", ReasonCode.NOT_AUTHORIZED, "the client id belongs to another user");
     }
 
-    private static void refuseWill(ClientConnection connection) {
-        connection.refuse(
-                "will_kafka_down", ReasonCode.SERVER_UNAVAILABLE, "Kafka has not taken the will, try again later");
+    private static void refuseUnavailable(ClientConnection connection, String reason) {
+        connection.refuse("session_unavailable", ReasonCode.SERVER_UNAVAILABLE, reason);
     }
 }

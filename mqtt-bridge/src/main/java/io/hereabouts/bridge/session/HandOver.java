@@ -1,9 +1,13 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.session.OwnClaim.Phase;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.session.SessionState.Transition;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,30 +31,49 @@ import org.jspecify.annotations.Nullable;
 final class HandOver {
 
     /** How long an edge that still writes checkpoints may take for its last cursor. */
-    private static final long RELEASE_TIMEOUT_MILLIS = 5_000;
+    static final long RELEASE_TIMEOUT_MILLIS = 5_000;
 
-    private final EdgeContext edge;
+    private final Peers peers;
+    private final String run;
+    private final InstantSource clock;
+    private final EdgeMetrics metrics;
     private final Map<String, OwnClaim> claims;
-    private final SessionStates states;
+    private final SessionLifecycle lifecycle;
     private final SessionWriter writer;
 
-    /** The clients whose claims wait for something other than a record. */
-    private final Set<String> waiting = new LinkedHashSet<>();
+    /** When each client in {@link SessionState#ACQUIRING} stops waiting for the previous owner. */
+    private final Map<String, Long> acquiring = new LinkedHashMap<>();
+
+    private final Set<String> releasing = new LinkedHashSet<>();
 
     private long lastClaim;
 
     /** @param claims of this edge by client; only this class changes it */
-    HandOver(EdgeContext edge, Map<String, OwnClaim> claims, SessionStates states, SessionWriter writer) {
-        this.edge = edge;
+    HandOver(
+            Peers peers,
+            String run,
+            InstantSource clock,
+            EdgeMetrics metrics,
+            Map<String, OwnClaim> claims,
+            SessionLifecycle lifecycle,
+            SessionWriter writer) {
+        this.peers = peers;
+        this.run = run;
+        this.clock = clock;
+        this.metrics = metrics;
         this.claims = claims;
-        this.states = states;
+        this.lifecycle = lifecycle;
         this.writer = writer;
     }
 
     /** Claims a client id that this edge has no claim of. */
-    OwnClaim claim(String client, @Nullable String user, boolean cleanStart, @Nullable String adopts) {
+    OwnClaim claimIfAbsent(String client, @Nullable String user, boolean cleanStart, @Nullable String adopts) {
+        OwnClaim existing = claims.get(client);
+        if (existing != null) {
+            return existing;
+        }
         OwnClaim own = new OwnClaim(
-                client, edge.run() + "." + ++lastClaim, new SessionClaim(edge.id(), user, cleanStart, adopts));
+                client, run + "." + ++lastClaim, new SessionClaim(peers.self().value(), user, cleanStart, adopts));
         claims.put(client, own);
         writer.changed(own);
         return own;
@@ -59,27 +82,28 @@ final class HandOver {
     /** Takes up the last claim that an earlier run of this edge has made of the client id, where it left off. */
     void recover(String client) {
         StoredClaim stored = null;
-        for (StoredClaim each : edge.registry().records(client)) {
+        for (StoredClaim each : peers.registry().records(client)) {
             if (each.isOrphan()) {
                 each.keys().forEach(writer::delete);
-            } else if (each.edge().equals(edge.id())) {
+            } else if (each.edge().equals(peers.self().value())) {
                 stored = each;
             }
         }
-        states.held.restore(client);
+        lifecycle.held.restore(client);
         if (stored == null
-                || !(isOwner(stored) || edge.registry().session(client, "").equals(Optional.of(stored)))) {
+                || !(isOwner(stored) || peers.registry().session(client, "").equals(Optional.of(stored)))) {
             return;
         }
         OwnClaim own = new OwnClaim(client, stored.id(), stored.claim());
         claims.put(client, own);
         SessionEncoder.written(own, stored);
         if (stored.hasCursor()) {
-            own.phase = Phase.OWNED;
+            own.apply(Transition.RECOVER);
             // the successor decides on the wills and the expiry of a session that it has claimed
             if (isOwner(stored) || !stored.cursor().getReleased()) {
-                states.restore(own, stored, true);
-                states.held.release(client);
+                lifecycle.restore(own, stored, true);
+                own.written.session = own.session;
+                lifecycle.held.release(client);
                 writer.changed(own);
             } else {
                 claims.remove(client);
@@ -88,12 +112,17 @@ final class HandOver {
     }
 
     private boolean isOwner(StoredClaim stored) {
-        return edge.registry().owner(stored.client()).equals(Optional.of(stored));
+        return peers.registry().owner(stored.client()).equals(Optional.of(stored));
     }
 
-    /** The clients for which {@link #advance} is to be called as time passes; a copy. */
-    List<String> waiting() {
-        return List.copyOf(waiting);
+    /** Returns the clients that wait for another edge. They must be advanced when an edge stops or falls silent. */
+    List<String> acquiring() {
+        return List.copyOf(acquiring.keySet());
+    }
+
+    /** Returns the clients that wait for their writes in flight. They must be advanced at each tick. */
+    List<String> releasing() {
+        return List.copyOf(releasing);
     }
 
     /** Takes the client's claim as far as it can go now. To be called after each record of the client. */
@@ -102,114 +131,117 @@ final class HandOver {
         if (own == null) {
             return;
         }
-        StoredClaim stored = edge.registry()
+        StoredClaim stored = peers.registry()
                 .find(client, own.id)
                 .filter(found -> !found.isOrphan())
                 .orElse(null);
-        if (own.phase == Phase.CLAIMING) {
+        if (own.state() == SessionState.CLAIMING) {
             if (stored == null) {
                 return;
             }
-            own.phase = Phase.ACQUIRING;
-            own.acquiringSince = edge.now();
-            own.isVoid = !edge.registry().claims(client).contains(stored);
-        }
-        if (own.phase != Phase.RELEASING) {
-            StoredClaim successor = stored == null ? null : successor(stored);
-            if (stored == null || own.isVoid || successor != null) {
-                lose(own, stored == null);
+            if (!peers.registry().claims(client).contains(stored)) {
+                writer.delete(own);
+                own.apply(Transition.REJECT);
+                claims.remove(client);
+                return;
             }
+            own.apply(Transition.CONFIRM);
+            acquiring.put(client, clock.millis() + RELEASE_TIMEOUT_MILLIS);
         }
-        if (own.phase == Phase.ACQUIRING) {
+        if (own.state() != SessionState.RELEASING && (stored == null || successor(stored) != null)) {
+            lose(own, stored == null);
+        }
+        if (own.state() == SessionState.ACQUIRING) {
             acquire(own);
-        } else if (own.phase == Phase.RELEASING && states.isSettled(own)) {
+        } else if (own.state() == SessionState.RELEASING && lifecycle.isSettled(own)) {
             release(own, stored == null);
-        }
-        if (own.phase == Phase.ACQUIRING || own.phase == Phase.RELEASING) {
-            waiting.add(client);
-        } else {
-            waiting.remove(client);
         }
     }
 
     private @Nullable StoredClaim successor(StoredClaim stored) {
-        List<StoredClaim> records = edge.registry().records(stored.client());
-        return edge.registry()
+        List<StoredClaim> records = peers.registry().records(stored.client());
+        return peers.registry()
                 .owner(stored.client())
                 .filter(owner -> records.indexOf(owner) > records.indexOf(stored))
                 .orElse(null);
     }
 
     private void acquire(OwnClaim own) {
-        StoredClaim before = edge.registry().session(own.client, own.id).orElse(null);
-        if (before != null && isReleasing(before) && edge.now() - own.acquiringSince < RELEASE_TIMEOUT_MILLIS) {
+        StoredClaim before = peers.registry().lastWithCursor(own.client, own.id).orElse(null);
+        if (before != null && isReleasing(before) && clock.millis() < acquiring.getOrDefault(own.client, 0L)) {
             return;
         }
-        own.phase = Phase.OWNED;
+        acquiring.remove(own.client);
+        own.apply(Transition.ACQUIRE);
         if (before != null) {
-            states.restore(own, before, !own.claim.getCleanStart());
-            if (own.session != null && own.session.movedHere) {
-                edge.metrics().session(own.claim.getAdopts() == null ? "resumed" : "adopted");
+            // A Clean Start in this claim or in a claim in between ends the session, but its wills remain to be
+            // published.
+            boolean resumable = !own.claim.getCleanStart()
+                    && peers.registry().session(own.client, own.id).isPresent();
+            lifecycle.restore(own, before, resumable);
+            if (own.session != null) {
+                metrics.session(own.claim.getAdopts() == null ? "resumed" : "adopted");
             }
         }
-        states.held.release(own.client);
+        lifecycle.held.release(own.client);
         writer.changed(own);
     }
 
     private boolean isReleasing(StoredClaim before) {
-        return !before.edge().equals(edge.id())
-                && (edge.peers().isResponsive(before.edge()) || before.id().equals(SessionTransfer.OFFERED))
+        return !before.edge().equals(peers.self().value())
+                && (peers.isResponsive(before.edge()) || before.id().equals(SessionTransfer.OFFERED))
                 && !before.cursor().getReleased();
     }
 
-    /** @param deleted whether the claim is deleted already, by somebody who has dealt with its wills */
+    /** @param deleted whether a successor has already deleted the claim, and so has taken over its wills */
     private void lose(OwnClaim own, boolean deleted) {
-        own.phase = Phase.RELEASING;
+        Optional<StoredClaim> owner = peers.registry().owner(own.client);
         Session session = own.session;
         if (deleted) {
-            states.wills.forget(own.client);
+            lifecycle.wills.forget(own.client);
         }
-        if (session == null) {
-            return;
+        if (session != null && session.connection != null) {
+            // A connection that has no CONNACK yet is refused by Connects instead.
+            if (own.state() == SessionState.ONLINE) {
+                String to = owner.map(claim -> "edge " + claim.edge()).orElse("another edge");
+                session.connection.takenOver(
+                        "taken_over", ReasonCode.SESSION_TAKEN_OVER, "the client has connected to " + to);
+            }
+            lifecycle.detach(own, session, false, session.expirySeconds);
         }
-        ClientConnection connection = session.connection;
-        if (connection != null) {
-            String to = edge.registry()
-                    .owner(own.client)
-                    .map(owner -> "edge " + owner.edge())
-                    .orElse("another edge");
-            connection.takenOver(
-                    own.isVoid ? "takeover" : "taken_over",
-                    own.isVoid ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SESSION_TAKEN_OVER,
-                    own.isVoid ? "the client id belongs to another user" : "the client has connected to " + to);
-            states.detach(own, session, false, session.expirySeconds);
-        }
-        if (session.isPersistent()) {
+        if (session != null && session.isPersistent()) {
             session.received.freeze();
-            states.wills.suspend(own.client);
         }
-        if (own.isVoid) {
-            states.end(own);
+        if (owner.filter(claim -> claim.id().equals(SessionTransfer.TAKEN)).isPresent()) {
+            // Another field edge cannot read this edge's store, so it cannot publish the wills.
+            lifecycle.wills.publishUnconfirmed(own.client);
         }
+        lifecycle.wills.suspend(own.client);
+        own.apply(Transition.LOSE);
+        acquiring.remove(own.client);
+        releasing.add(own.client);
     }
 
     private void release(OwnClaim own, boolean deleted) {
-        if (own.isVoid) {
-            writer.delete(own);
-        } else if (deleted) {
-            writer.forget(own);
+        if (deleted) {
+            own.apply(Transition.RELEASE);
         } else {
-            // the claim stays, since it may say that the session before it has ended
-            writer.release(own);
+            // The successor stops reading at the released cursor, so a first write has to bring the tombstones.
+            // The claim itself stays, because its Clean Start may have ended an earlier session.
+            writer.writeNow(own);
+            own.apply(Transition.RELEASE);
+            writer.writeNow(own);
         }
+        writer.forget(own);
+        releasing.remove(own.client);
         if (own.session != null) {
-            edge.metrics().session("released");
+            metrics.session("released");
         }
-        Runnable reassignShared = states.handOver(own);
+        Runnable reassignShared = lifecycle.handOver(own);
         claims.remove(own.client);
         writer.afterCommit(() -> {
             // a successor that has deleted the claim by now did not wait for the last cursor
-            if (edge.registry()
+            if (peers.registry()
                     .find(own.client, own.id)
                     .filter(stored -> !stored.isOrphan())
                     .isEmpty()) {
@@ -221,14 +253,15 @@ final class HandOver {
     /** Deletes the client's claim if nothing is left under it. */
     void dropIfUnused(String client) {
         OwnClaim own = claims.get(client);
-        if (own == null || own.session != null || !states.wills.of(client).isEmpty()) {
+        if (own == null || own.session != null || !lifecycle.wills.of(client).isEmpty()) {
             return;
         }
         boolean endsNothing = own.written.claim == null
                 && own.claim.getAdopts() == null
-                && edge.registry().records(client).isEmpty();
-        if (own.phase == Phase.OWNED || endsNothing) {
+                && peers.registry().records(client).isEmpty();
+        if (own.state().isOwned() || endsNothing) {
             writer.delete(own);
+            own.apply(Transition.DROP);
             claims.remove(client);
         }
     }

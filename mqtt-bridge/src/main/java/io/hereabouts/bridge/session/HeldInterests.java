@@ -1,10 +1,12 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.StoredQueue;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,17 +18,19 @@ import java.util.Objects;
  */
 final class HeldInterests {
 
-    private final EdgeContext edge;
+    private final Peers peers;
+    private final InstantSource clock;
     private final Subscriptions subscriptions;
     private final Map<String, List<Subscription>> byClient = new HashMap<>();
 
-    HeldInterests(EdgeContext edge, Subscriptions subscriptions) {
-        this.edge = edge;
+    HeldInterests(Peers peers, InstantSource clock, Subscriptions subscriptions) {
+        this.peers = peers;
+        this.clock = clock;
         this.subscriptions = subscriptions;
     }
 
     void hold(String client, List<Subscription> held) {
-        held.forEach(subscription -> subscriptions.acquire(subscription, edge.now()));
+        held.forEach(subscription -> subscriptions.acquire(subscription, clock.millis()));
         release(client);
         byClient.put(client, held);
         update(client);
@@ -34,7 +38,7 @@ final class HeldInterests {
 
     /** Holds again what an earlier run of the edge held for a session that is not here. */
     void restore(String client) {
-        edge.registry().claims(client).stream()
+        peers.registry().claims(client).stream()
                 .filter(this::readsThisEdge)
                 .reduce((earlier, later) -> later)
                 .ifPresent(stored -> hold(client, SubscriptionCodec.decode(stored)));
@@ -43,7 +47,7 @@ final class HeldInterests {
     /** The client's records in Kafka have changed. An owner deletes earlier claims once its cursor is stored. */
     void update(String client) {
         if (byClient.containsKey(client)) {
-            List<StoredClaim> claims = edge.registry().claims(client);
+            List<StoredClaim> claims = peers.registry().claims(client);
             if (claims.isEmpty() || (claims.size() == 1 && !readsThisEdge(claims.get(0)))) {
                 release(client);
             }
@@ -61,6 +65,6 @@ final class HeldInterests {
 
     private boolean readsThisEdge(StoredClaim stored) {
         StoredQueue queue = stored.hasCursor() ? stored.cursor().getQueue() : null;
-        return queue != null && queue.getEdge().equals(edge.id());
+        return queue != null && queue.getEdge().equals(peers.self().value());
     }
 }

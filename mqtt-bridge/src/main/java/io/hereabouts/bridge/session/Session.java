@@ -16,16 +16,8 @@ final class Session {
     @Nullable
     ClientConnection connection;
 
-    /** Whether the connection has got its CONNACK. */
-    boolean online;
-
     /** Milliseconds since 1970; of no meaning while there is a connection. */
     long disconnectedAt;
-
-    /** Whether no client has connected since it was restored, and whether that was from another edge. */
-    boolean restored;
-
-    boolean movedHere;
 
     Session(Outbox outbox, ReceivedPublishes received, String aclDigest) {
         this.outbox = outbox;

@@ -77,11 +77,9 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
 
     /** A session that was restored without an admission has one now. */
     @Override
-    public void connected(String client, boolean restored) {
+    public void connected(String client) {
         restrictInspection(client);
-        if (restored) {
-            checkLater(client);
-        }
+        checkLater(client);
     }
 
     @Override

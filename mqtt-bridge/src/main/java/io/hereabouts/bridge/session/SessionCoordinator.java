@@ -1,22 +1,32 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.SessionListener;
+import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.runtime.SessionTable.Abort;
+import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -29,55 +39,65 @@ import org.slf4j.LoggerFactory;
  * packets, records and calls of the broker come out. Has no I/O, so that a simulation runs the same code as an edge.
  * Owned by the edge's thread.
  */
-final class SessionCoordinator implements SessionWriter.Owner, SubscriptionService.Storage {
+final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, SubscriptionService.Storage {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionCoordinator.class);
 
     /** The edge deletes deliveries that nobody needed this many rounds ago and nobody needs now. */
     private static final int ROUNDS_PER_DELETION = 60;
 
-    private record Waiter(long deadline, CompletableFuture<Void> stored) {}
-
     final Map<String, OwnClaim> claims = new LinkedHashMap<>();
     final SessionWriter writer;
-    final SessionStates states;
+    final SessionLifecycle lifecycle;
     final HandOver handOver;
     final SessionTransfer transfer;
 
-    private final EdgeContext edge;
-    private final Sessions.Features features;
-    private final BooleanSupplier kafkaDown;
+    private final Peers peers;
+    private final InstantSource clock;
+    private final EdgeMetrics metrics;
+    private final SessionTable table;
+    private final DeliveryDispatcher deliveries;
     private final Connects connects;
     private final Adoption adoption;
-    private final Deque<Waiter> waiters = new ArrayDeque<>();
     private long rounds;
     private long neededBefore;
     private boolean draining;
 
-    SessionCoordinator(EdgeContext edge, Sessions.Features features, SessionLog log, BooleanSupplier kafkaDown) {
-        Wills wills = new Wills(
-                will -> features.wills()
-                        .publish(will.at(features.table()
-                                .locations()
-                                .reportedBy(will.publication().getPublisher()))),
-                edge.metrics(),
-                this::changed);
-        SessionEncoder encoder = new SessionEncoder(
-                features.table(), features.subscriptions().table(), features.deliveries(), wills, edge.registry());
-        this.edge = edge;
-        this.features = features;
-        this.kafkaDown = kafkaDown;
-        this.writer = new SessionWriter(edge, log, encoder, features.deliveries(), features.shared(), this);
-        this.states = new SessionStates(edge, features, wills, writer);
-        this.handOver = new HandOver(edge, claims, states, writer);
-        this.connects = new Connects(edge, this, features.subscriptions(), kafkaDown);
-        this.adoption = new Adoption(edge);
-        this.transfer = new SessionTransfer(edge, this, features);
+    /** @param run identifies this process among all processes that have had the edge's id */
+    SessionCoordinator(
+            Peers peers,
+            String run,
+            Executor loop,
+            InstantSource clock,
+            EdgeMetrics metrics,
+            EdgeConfig.Timing timing,
+            SessionTable table,
+            Subscriptions subscriptions,
+            DeliveryDispatcher deliveries,
+            SharedSubscriptions shared,
+            Wills.Publisher willPublisher,
+            List<SessionListener> listeners,
+            SessionLog log,
+            BooleanSupplier kafkaDown) {
+        var wills = new Wills(willPublisher, this, metrics);
+        var encoder = new SessionEncoder(table, subscriptions.table(), deliveries, wills, peers.registry());
+        this.peers = peers;
+        this.clock = clock;
+        this.metrics = metrics;
+        this.table = table;
+        this.deliveries = deliveries;
+        this.writer = new SessionWriter(peers, run, loop, clock, log, encoder, deliveries, shared, this);
+        this.lifecycle = new SessionLifecycle(
+                peers, loop, clock, metrics, table, subscriptions, deliveries, listeners, wills, writer);
+        this.handOver = new HandOver(peers, run, clock, metrics, claims, lifecycle, writer);
+        this.connects = new Connects(this, peers.registry(), subscriptions, clock, timing.publishTimeout(), kafkaDown);
+        this.adoption = new Adoption(peers, clock, timing.adoptAfter());
+        this.transfer = new SessionTransfer(peers.registry(), this, subscriptions.table(), deliveries);
     }
 
     /** Restores the sessions of an earlier run. To be called first, when the registry has all that Kafka had. */
     void recover() {
-        for (String client : List.copyOf(edge.registry().clients())) {
+        for (String client : List.copyOf(peers.registry().clients())) {
             handOver.recover(client);
             advance(client);
         }
@@ -86,27 +106,29 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
 
     /** The next record of the Kafka topic. */
     void read(ConsumerRecord<byte[], byte[]> record) {
-        SessionKey key = edge.registry().apply(record).orElse(null);
+        SessionKey key = peers.registry().apply(record).orElse(null);
         if (key == null) {
             return;
         }
         if (key.isCheckpoint()) {
-            edge.peers().heard(key.claim());
-            if (key.claim().equals(edge.id())) {
-                writer.confirmed(edge.peers().checkpoint(edge.id()).orElse(null));
+            peers.heard(key.claim());
+            if (key.claim().equals(peers.self().value())) {
+                writer.confirmed(peers.checkpoint(peers.self().value()).orElse(null));
+            } else if (!peers.isResponsive(key.claim())) {
+                handOver.acquiring().forEach(this::advance);
             }
             return;
         }
         // what a zombie wrote under a claim after its successor had last read it
         if (record.value() != null || key.part().equals(SessionKey.CLAIM)) {
-            edge.registry()
+            peers.registry()
                     .find(key.client(), key.claim())
                     .filter(StoredClaim::isOrphan)
                     .ifPresent(
                             orphan -> (record.value() == null ? orphan.keys() : List.of(key)).forEach(writer::delete));
         }
         advance(key.client());
-        states.held.update(key.client());
+        lifecycle.held.update(key.client());
         transfer.listeners.forEach(listener -> listener.changed(key.client()));
     }
 
@@ -121,7 +143,18 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         }
     }
 
-    private void changed(String client) {
+    @Override
+    public @Nullable ReportedLocation locationOf(String client) {
+        return table.locations().reportedBy(client);
+    }
+
+    @Override
+    public void whenStored(String client, Runnable task) {
+        writer.whenStored(Objects.requireNonNull(claims.get(client)), task);
+    }
+
+    @Override
+    public void willPublished(String client) {
         Optional.ofNullable(claims.get(client)).ifPresent(writer::changed);
         advance(client);
     }
@@ -130,12 +163,13 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     boolean belongsToAnother(String client, @Nullable String user) {
         OwnClaim own = claims.get(client);
         if (own != null && own.session != null) {
-            return !own.session.isExpired(edge.now()) && SessionRegistry.areDifferentUsers(own.claim.getUser(), user);
+            return !own.session.isExpired(clock.millis())
+                    && SessionRegistry.areDifferentUsers(own.claim.getUser(), user);
         }
         // a claim of this edge without a session is about to be deleted, or is decided when it is read
-        return edge.registry()
+        return peers.registry()
                 .owner(client)
-                .filter(owner -> !owner.edge().equals(edge.id()))
+                .filter(owner -> !owner.edge().equals(peers.self().value()))
                 .filter(owner -> SessionRegistry.areDifferentUsers(owner.claim().getUser(), user))
                 .isPresent();
     }
@@ -177,14 +211,14 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
         }
         OwnClaim own = claims.get(client);
         if (own != null && own.session != null && connection.equals(own.session.connection)) {
-            states.detach(own, own.session, normal, expirySeconds);
+            lifecycle.detach(own, own.session, normal, expirySeconds);
         }
     }
 
     /** See {@link Sessions#disconnect}. */
     boolean disconnect(String client, boolean endsSession, String reason) {
         OwnClaim own = claims.get(client);
-        if (own == null || own.session == null || own.phase == OwnClaim.Phase.RELEASING) {
+        if (own == null || own.session == null || own.state() == SessionState.RELEASING) {
             return false;
         }
         ClientConnection connection = own.session.connection;
@@ -207,61 +241,54 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
 
     void acknowledged(ClientConnection connection, List<Acknowledgement> acknowledgements) {
         session(connection.request().client())
-                .ifPresent(session -> session.outbox.acknowledged(connection, acknowledgements, edge.now()));
+                .ifPresent(session -> session.outbox.acknowledged(connection, acknowledgements, clock.millis()));
     }
 
     @Override
     public boolean isCurrent(String client, long connection) {
-        return features.table().isCurrent(client, connection);
+        return table.isCurrent(client, connection);
     }
 
     @Override
     public boolean isPersistent(String client) {
         return session(client).filter(Session::isPersistent).isPresent()
-                || !states.wills.of(client).isEmpty();
+                || !lifecycle.wills.of(client).isEmpty();
     }
 
     @Override
     public CompletableFuture<Void> store(String client) {
-        CompletableFuture<Void> stored = new CompletableFuture<>();
         OwnClaim own = claims.get(client);
-        if (own == null || kafkaDown.getAsBoolean()) {
-            Optional.ofNullable(own).ifPresent(writer::changed);
-            stored.complete(null);
-        } else {
-            writer.whenStored(own, () -> stored.complete(null));
-            waiters.add(new Waiter(edge.now() + Connects.OPTIONAL_MILLIS, stored));
+        if (own == null) {
+            return CompletableFuture.completedFuture(null);
         }
-        return stored;
+        writer.changed(own);
+        return own.written.nextWrite();
     }
 
     /** To be called every {@link EdgeRuntime#TICK}. */
     void tick() {
-        long now = edge.now();
-        while (!waiters.isEmpty() && waiters.element().deadline() <= now) {
-            waiters.remove().stored().complete(null);
-        }
-        features.table().abortedClients().forEach(this::advance);
-        states.wills.tick(now);
-        handOver.waiting().forEach(this::advance);
-        interestsChanged();
+        table.abortedClients().forEach(this::advance);
+        lifecycle.wills.tick(clock.millis());
+        handOver.releasing().forEach(this::advance);
+        connects.tick();
+        deliveries.catchUp();
     }
 
     /** Interests may have become active. */
     void interestsChanged() {
-        connects.clients().forEach(this::advance);
-        features.deliveries().catchUp();
+        connects.interestsChanged();
+        deliveries.catchUp();
     }
 
     /** To be called every {@link Peers#ROUND}. */
     void endRound() {
-        long now = edge.now();
+        long now = clock.millis();
         for (OwnClaim own : claims.values().stream()
                 .filter(own ->
-                        own.phase != OwnClaim.Phase.RELEASING && own.session != null && own.session.isExpired(now))
+                        own.state() != SessionState.RELEASING && own.session != null && own.session.isExpired(now))
                 .toList()) {
-            edge.metrics().session("expired");
-            states.end(own);
+            metrics.session("expired");
+            lifecycle.end(own);
             advance(own.client);
         }
         writer.endRound();
@@ -269,21 +296,20 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
 
     @Override
     public void roundEnded() {
-        edge.peers().nextRound();
+        peers.nextRound();
+        handOver.acquiring().forEach(this::advance);
         if (draining) {
             return;
         }
         for (StoredClaim silent : adoption.due()) {
-            if (!claims.containsKey(silent.client())) {
-                handOver.claim(silent.client(), silent.claim().getUser(), false, silent.id());
-            }
+            handOver.claimIfAbsent(silent.client(), silent.claim().getUser(), false, silent.id());
         }
         if (++rounds % ROUNDS_PER_DELETION == 0) {
-            DeliveryLog logs = features.deliveries().logs();
-            EdgeId self = edge.peers().self();
+            DeliveryLog logs = deliveries.logs();
+            EdgeId self = peers.self();
             long needed = Math.min(
                     writer.lowestNeeded(),
-                    edge.registry().lowestNeeded(logs.of(self).topic()).orElse(Long.MAX_VALUE));
+                    peers.registry().lowestNeeded(logs.of(self).topic()).orElse(Long.MAX_VALUE));
             logs.deleteBefore(self, Math.min(needed, neededBefore));
             neededBefore = needed;
         }
@@ -301,7 +327,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     }
 
     private void endIfAborted(String client) {
-        features.table().takeAbort(client).ifPresent(why -> abort(claims.get(client), why));
+        table.takeAbort(client).ifPresent(why -> abort(claims.get(client), why));
     }
 
     private void abort(@Nullable OwnClaim own, Abort why) {
@@ -309,7 +335,7 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
             return;
         }
         LOG.warn("Aborted the session of client {}: {}", own.client, why.reason());
-        edge.metrics().refused("connection", why.tag());
+        metrics.refused("connection", why.tag());
         endSession(own, own.session.connection, why.code(), why.reason());
     }
 
@@ -318,12 +344,12 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
             connection.disconnect(code, reason);
             close(connection, false, 0);
         }
-        states.end(own);
+        lifecycle.end(own);
     }
 
     @Override
     public boolean isVacant() {
-        return claims.isEmpty() && states.held.isEmpty();
+        return claims.isEmpty() && lifecycle.held.isEmpty();
     }
 
     /** Accepts no more connections, and ends those that there are once their PUBLISH packets are acknowledged. */
@@ -353,10 +379,9 @@ final class SessionCoordinator implements SessionWriter.Owner, SubscriptionServi
     /** Whether all connections have ended, and nothing of theirs is on its way to Kafka. */
     boolean isDrained() {
         return connections().isEmpty()
-                && !features.deliveries().outboxes().isReassigning()
-                && !states.wills.isPublishing()
+                && !deliveries.outboxes().isReassigning()
                 && claims.values().stream()
-                        .allMatch(own ->
-                                states.isSettled(own) && (own.session != null || own.phase == OwnClaim.Phase.OWNED));
+                        .allMatch(own -> lifecycle.isSettled(own)
+                                && (own.session != null || own.state().isOwned()));
     }
 }

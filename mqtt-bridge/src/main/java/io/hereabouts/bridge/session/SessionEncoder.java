@@ -5,6 +5,7 @@ import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -53,8 +54,9 @@ final class SessionEncoder {
     static void written(OwnClaim own, StoredClaim stored) {
         WrittenSession written = own.written;
         written.claim = stored.claim();
-        written.hasCursor = stored.hasCursor();
-        written.hasQueue = stored.hasCursor() && stored.cursor().getQueue() != null;
+        if (stored.hasCursor()) {
+            written.cursor = stored.cursor().getQueue() == null ? Cursor.WILLS_ONLY : Cursor.EMPTY_QUEUE;
+        }
         for (SessionKey key : stored.keys()) {
             byte[] value = stored.part(key.part());
             if (value != null && !key.part().equals(SessionKey.CURSOR)) {
@@ -75,15 +77,16 @@ final class SessionEncoder {
             written.claim = own.claim;
             out.add(new SessionLog.Entry(own.key(SessionKey.CLAIM), Framing.encode(own.claim)));
         }
-        if (written.ended) {
-            written.ended = false;
+        if (written.session != null && !written.session.equals(own.session)) {
+            // The ended session is deleted first, so that a crash cannot mix its parts with those of a new session.
             encode(own, null, lagging, now, out);
         }
         encode(own, own.session, lagging, now, out);
-        if (own.phase == OwnClaim.Phase.OWNED && !written.isSole) {
-            written.isSole = true;
+        if (own.state().isOwned() && !written.state.isOwned()) {
             deleteEarlier(own, out);
         }
+        written.session = own.session;
+        written.state = own.state();
     }
 
     private void encode(
@@ -92,8 +95,10 @@ final class SessionEncoder {
         Map<String, Object> parts = new LinkedHashMap<>();
         wills.of(own.client).forEach(will -> parts.put(will.part(), will));
         // while it catches up, its cursor keeps the interests of its old edge
-        written.hasQueue = session != null && (session.isPersistent() || session.outbox.isCatchingUp());
-        boolean hasCursor = written.hasQueue || !parts.isEmpty();
+        boolean hasQueue = session != null && (session.isPersistent() || session.outbox.isCatchingUp());
+        boolean hasCursor = hasQueue || !parts.isEmpty();
+        boolean hadCursor = written.cursor != Cursor.NONE;
+        written.cursor = hasCursor ? Cursor.WILLS_ONLY : Cursor.NONE;
         if (hasCursor) {
             // a will that is on its way to Kafka outlives its session
             Optional.ofNullable(sessions.admissionOf(own.client))
@@ -105,7 +110,7 @@ final class SessionEncoder {
         if (session != null) {
             subscriptions.ofClient(own.client).forEach(each -> parts.put(SubscriptionCodec.part(each), each));
         }
-        if (session != null && written.hasQueue) {
+        if (session != null && hasQueue) {
             StoredOutbox outbox = deliveries.encode(session.outbox, lagging);
             outbox.pages().forEach((number, page) -> parts.put(SessionKey.PAGE_PREFIX + number, page));
             queue = outbox.queue();
@@ -114,8 +119,8 @@ final class SessionEncoder {
                 state.pages().forEach((number, page) -> parts.put(SessionKey.TRACKS_PREFIX + number, page));
                 events = state.cursor();
             }
-            written.lagging = lagging;
-            written.listsCopies = !session.outbox.isEmpty();
+            Cursor current = session.outbox.isEmpty() ? Cursor.EMPTY_QUEUE : Cursor.CURRENT_QUEUE;
+            written.cursor = lagging ? Cursor.LAGGING_QUEUE : current;
             written.offset = deliveries.position().offset();
             written.at = now;
         }
@@ -125,12 +130,11 @@ final class SessionEncoder {
                 out.add(new SessionLog.Entry(own.key(part), bytes(value)));
             }
         });
-        if (hasCursor || written.hasCursor) {
+        if (hasCursor || hadCursor) {
             out.add(new SessionLog.Entry(
                     own.key(SessionKey.CURSOR),
                     hasCursor ? Framing.encode(cursor(own, session, queue, events, subscriptions)) : null));
         }
-        written.hasCursor = hasCursor;
         for (String part : List.copyOf(written.parts.keySet())) {
             if (!parts.containsKey(part)) {
                 written.parts.remove(part);
@@ -145,7 +149,7 @@ final class SessionEncoder {
             @Nullable StoredQueue queue,
             @Nullable StoredEvents events,
             SubscriptionTable subscriptions) {
-        boolean released = own.phase == OwnClaim.Phase.GONE;
+        boolean released = own.state() == SessionState.GONE;
         LastLocation last = subscriptions.locations().last(own.client);
         StoredLocation location = last == null ? null : last.toRecord();
         if (session == null) {

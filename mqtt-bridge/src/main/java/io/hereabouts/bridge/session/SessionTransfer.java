@@ -1,10 +1,12 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredQueue;
@@ -24,7 +26,8 @@ public final class SessionTransfer {
     /** The ids of the claims that stand for another edge. */
     static final String OFFERED = "offered";
 
-    private static final String TAKEN = "taken";
+    /** The id of the claim that stands for the edge to which a session goes. */
+    static final String TAKEN = "taken";
 
     /**
      * A session that outlives its connection.
@@ -44,14 +47,20 @@ public final class SessionTransfer {
     }
 
     final List<Listener> listeners = new ArrayList<>();
-    private final EdgeContext edge;
+    private final SessionRegistry registry;
     private final SessionCoordinator sessions;
-    private final Sessions.Features features;
+    private final SubscriptionTable table;
+    private final DeliveryDispatcher deliveries;
 
-    SessionTransfer(EdgeContext edge, SessionCoordinator sessions, Sessions.Features features) {
-        this.edge = edge;
+    SessionTransfer(
+            SessionRegistry registry,
+            SessionCoordinator sessions,
+            SubscriptionTable table,
+            DeliveryDispatcher deliveries) {
+        this.registry = registry;
         this.sessions = sessions;
-        this.features = features;
+        this.table = table;
+        this.deliveries = deliveries;
     }
 
     public void addListener(Listener listener) {
@@ -66,7 +75,7 @@ public final class SessionTransfer {
     /** Whether the client's session is on its way to or from this edge. */
     public boolean isMoving(String client) {
         OwnClaim own = sessions.claims.get(client);
-        return own != null && own.phase != OwnClaim.Phase.OWNED;
+        return own != null && !own.state().isOwned();
     }
 
     /** The client's session as it is now; empty if it has none here that outlives its connection. */
@@ -76,12 +85,8 @@ public final class SessionTransfer {
         if (own == null || session == null || !session.isPersistent()) {
             return Optional.empty();
         }
-        SubscriptionTable table = features.subscriptions().table();
-        StoredQueue queue =
-                StoredOutbox.toResume(session.outbox, features.deliveries().position());
-        features.deliveries()
-                .events()
-                .retain(client, queue.getOffset(), features.deliveries().offsetOf(session.outbox));
+        StoredQueue queue = StoredOutbox.toResume(session.outbox, deliveries.position());
+        deliveries.events().retain(client, queue.getOffset(), deliveries.offsetOf(session.outbox));
         return Optional.of(new Snapshot(
                 own.claim.getUser(), SessionEncoder.cursor(own, session, queue, null, table), table.ofClient(client)));
     }
@@ -90,13 +95,13 @@ public final class SessionTransfer {
     public SessionCursor withEvents(String client, Snapshot session) {
         long from = session.cursor().getQueue().getOffset();
         return SessionCursor.newBuilder(session.cursor())
-                .setEvents(features.deliveries().events().export(client, from).orElse(null))
+                .setEvents(deliveries.events().export(client, from).orElse(null))
                 .build();
     }
 
     /** Makes it the session that the client resumes. That waits some seconds for {@link #release}. */
     public void offer(String client, EdgeId from, Snapshot session) {
-        edge.registry().find(client, OFFERED).ifPresent(before -> before.keys().forEach(sessions.writer::delete));
+        registry.find(client, OFFERED).ifPresent(before -> before.keys().forEach(sessions.writer::delete));
         put(
                 client,
                 OFFERED,
@@ -124,14 +129,14 @@ public final class SessionTransfer {
      */
     public void evict(String client, EdgeId to, boolean resumed) {
         List<String> claims = new ArrayList<>();
-        edge.registry().records(client).forEach(each -> claims.add(each.id()));
+        registry.records(client).forEach(each -> claims.add(each.id()));
         if (claims.isEmpty()) {
             return;
         }
         claims.add(TAKEN);
         put(client, TAKEN, SessionKey.CLAIM, Framing.encode(new SessionClaim(to.value(), null, !resumed, null)));
         sessions.writer.afterCommit(() -> claims.stream()
-                .flatMap(id -> edge.registry().find(client, id).stream())
+                .flatMap(id -> registry.find(client, id).stream())
                 .forEach(claim -> claim.keys().forEach(sessions.writer::delete)));
     }
 

@@ -3,11 +3,14 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outbox;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +53,10 @@ final class SessionWriter {
         void roundEnded();
     }
 
-    private final EdgeContext edge;
+    private final Peers peers;
+    private final String run;
+    private final Executor loop;
+    private final InstantSource clock;
     private final SessionLog log;
     private final SessionEncoder encoder;
     private final DeliveryDispatcher deliveries;
@@ -73,13 +80,19 @@ final class SessionWriter {
     private boolean closed;
 
     SessionWriter(
-            EdgeContext edge,
+            Peers peers,
+            String run,
+            Executor loop,
+            InstantSource clock,
             SessionLog log,
             SessionEncoder encoder,
             DeliveryDispatcher deliveries,
             SharedSubscriptions shared,
             Owner owner) {
-        this.edge = edge;
+        this.peers = peers;
+        this.run = run;
+        this.loop = loop;
+        this.clock = clock;
         this.log = log;
         this.encoder = encoder;
         this.deliveries = deliveries;
@@ -87,15 +100,14 @@ final class SessionWriter {
         this.owner = owner;
         this.read = deliveries.position();
         this.roundBegin = read;
-        this.acknowledged = edge.peers()
-                .checkpoint(edge.id())
+        this.acknowledged = peers.checkpoint(peers.self().value())
                 .map(last -> LogPosition.acknowledged(read.edge(), last))
                 .orElse(read);
     }
 
     /** The claim or its session is to be written with the next commit. */
     void changed(OwnClaim own) {
-        if (own.phase != OwnClaim.Phase.GONE) {
+        if (!own.state().isFinal()) {
             dirty.add(own);
             schedule();
         }
@@ -103,8 +115,8 @@ final class SessionWriter {
 
     /** See {@link Outbox.Storage}. */
     void whenStored(OwnClaim own, Runnable task) {
-        if (own.phase == OwnClaim.Phase.GONE) {
-            edge.loop().execute(task);
+        if (own.state().isFinal()) {
+            loop.execute(task);
         } else {
             own.written.waiters.add(task);
             changed(own);
@@ -117,13 +129,9 @@ final class SessionWriter {
         schedule();
     }
 
-    /** Writes the session a last time, for the edge that takes it over. */
-    void release(OwnClaim own) {
-        // deletions follow their cursor, and the successor reads no further than the one that says "released"
+    /** Adds the session as it is now to the next commit, with a cursor that does not depend on the checkpoint. */
+    void writeNow(OwnClaim own) {
         write(own, true);
-        own.phase = OwnClaim.Phase.GONE;
-        write(own, true);
-        forget(own);
     }
 
     /** Deletes a claim whose session has ended. */
@@ -147,7 +155,6 @@ final class SessionWriter {
 
     /** Writes nothing more under the claim. */
     void forget(OwnClaim own) {
-        own.phase = OwnClaim.Phase.GONE;
         dirty.remove(own);
         own.written.moveWaitersTo(waiters);
         schedule();
@@ -190,9 +197,8 @@ final class SessionWriter {
 
     /** The edge's checkpoint was read, or found deleted. */
     void confirmed(@Nullable EdgeCheckpoint checkpoint) {
-        boolean isOwn = checkpoint == null
-                ? closed
-                : checkpoint.getRun().equals(edge.run()) && checkpoint.getCommit() == commit;
+        boolean isOwn =
+                checkpoint == null ? closed : checkpoint.getRun().equals(run) && checkpoint.getCommit() == commit;
         List<Runnable> done = committing;
         if (isOwn && done != null) {
             committing = null;
@@ -208,7 +214,7 @@ final class SessionWriter {
     void schedule() {
         if (!scheduled && committing == null) {
             scheduled = true;
-            edge.loop().execute(() -> {
+            loop.execute(() -> {
                 scheduled = false;
                 commit();
             });
@@ -225,7 +231,7 @@ final class SessionWriter {
         }
         for (String client : deliveries.outboxes().takeUnlisted()) {
             OwnClaim own = owner.claims().get(client);
-            if (own != null && own.written.hasQueue && own.session != null && !own.session.outbox.isEmpty()) {
+            if (own != null && own.written.cursor.hasQueue() && own.session != null && !own.session.outbox.isEmpty()) {
                 dirty.add(own);
             }
         }
@@ -249,7 +255,8 @@ final class SessionWriter {
             waiters.add(() -> stopped.complete(null));
         }
         entries.add(new SessionLog.Entry(
-                SessionKey.checkpoint(edge.id()), closed && owner.isVacant() ? null : Framing.encode(checkpoint())));
+                SessionKey.checkpoint(peers.self().value()),
+                closed && owner.isVacant() ? null : Framing.encode(checkpoint())));
         log.append(entries);
         committing = waiters;
         entries = new ArrayList<>();
@@ -274,24 +281,26 @@ final class SessionWriter {
     }
 
     private void selectForRound() {
-        long now = edge.clock().millis();
+        long now = clock.millis();
         long consumed = deliveries.position().offset();
         List<OwnClaim> stale = new ArrayList<>();
         for (OwnClaim own : owner.claims().values()) {
             WrittenSession written = own.written;
-            if (own.session == null || !written.hasQueue) {
+            if (own.session == null || !written.cursor.hasQueue()) {
                 continue;
             }
             Outbox outbox = own.session.outbox;
-            boolean outdated = written.lagging
+            boolean outdated = written.cursor == Cursor.LAGGING_QUEUE
                     ? outbox.hasChanged()
                     : outbox.isLagging()
-                            || (written.listsCopies && outbox.hasChanged() && roundBegin.offset() <= written.offset);
+                            || (written.cursor == Cursor.CURRENT_QUEUE
+                                    && outbox.hasChanged()
+                                    && roundBegin.offset() <= written.offset);
             long behind = consumed - written.offset;
             // the consumer goes back if its Kafka topic was recreated
             if (outdated || behind < 0) {
                 dirty.add(own);
-            } else if (written.lagging
+            } else if (written.cursor == Cursor.LAGGING_QUEUE
                     && behind > 0
                     && (stopping != null || behind >= REFRESH_RECORDS || now - written.at >= REFRESH_MILLIS)) {
                 stale.add(own);
@@ -303,10 +312,10 @@ final class SessionWriter {
 
     private void write(OwnClaim own, boolean lagging) {
         List<SessionLog.Entry> next = new ArrayList<>();
-        encoder.encode(own, lagging, edge.clock().millis(), next);
+        encoder.encode(own, lagging, clock.millis(), next);
         if (next.stream().anyMatch(entry -> size(entry) > TopicCatalogue.MAX_SESSION_RECORD_BYTES)) {
             next.removeIf(entry -> entry.value() != null && !entry.key().part().equals(SessionKey.CLAIM));
-            edge.loop().execute(() -> owner.tooLarge(own));
+            loop.execute(() -> owner.tooLarge(own));
         }
         entries.addAll(next);
         bytes += next.stream().mapToLong(SessionWriter::size).sum();
@@ -319,7 +328,7 @@ final class SessionWriter {
 
     private EdgeCheckpoint checkpoint() {
         EdgeCheckpoint.Builder checkpoint = EdgeCheckpoint.newBuilder()
-                .setRun(edge.run())
+                .setRun(run)
                 .setCommit(++commit)
                 .setStopped(closed)
                 .setAcknowledged(acknowledged.offset())

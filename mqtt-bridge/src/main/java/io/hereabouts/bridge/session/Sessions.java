@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.Outboxes;
@@ -28,19 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Sessions {
 
-    /**
-     * The features that keep something of a session.
-     *
-     * @param listeners called in this order
-     */
-    public record Features(
-            SessionTable table,
-            Subscriptions subscriptions,
-            DeliveryDispatcher deliveries,
-            SharedSubscriptions shared,
-            Wills.Publisher wills,
-            List<SessionListener> listeners) {}
-
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -52,13 +38,33 @@ public final class Sessions {
     /**
      * Returns when the sessions of an earlier run are restored.
      */
-    public Sessions(EdgeRuntime runtime, SessionStore topic, Features features, BooleanSupplier kafkaDown) {
-        EdgeConfig config = runtime.config();
-        EdgeContext edge = new EdgeContext(
-                topic.peers(), runtime.runId(), runtime.loop(), runtime.clock(), runtime.metrics(), config.timing());
+    public Sessions(
+            EdgeRuntime runtime,
+            SessionStore topic,
+            SessionTable table,
+            Subscriptions subscriptions,
+            DeliveryDispatcher deliveries,
+            SharedSubscriptions shared,
+            Wills.Publisher willPublisher,
+            List<SessionListener> listeners,
+            BooleanSupplier kafkaDown) {
         this.runtime = runtime;
         this.kafkaDown = kafkaDown;
-        this.sessions = new SessionCoordinator(edge, features, topic.openWriter(), kafkaDown);
+        this.sessions = new SessionCoordinator(
+                topic.peers(),
+                runtime.runId(),
+                runtime.loop(),
+                runtime.clock(),
+                runtime.metrics(),
+                runtime.config().timing(),
+                table,
+                subscriptions,
+                deliveries,
+                shared,
+                willPublisher,
+                listeners,
+                topic.openWriter(),
+                kafkaDown);
         runtime.onFenced(sessions.writer::abandon);
         CompletableFuture.runAsync(sessions::recover, runtime.loop()).join();
         topic.follow(sessions::read);
@@ -68,14 +74,13 @@ public final class Sessions {
         runtime.every(Peers.ROUND, sessions::endRound);
         runtime.beforeClose(this::drain);
         runtime.checkReadiness(() -> draining ? Optional.of("it is stopping") : Optional.empty());
-        Outboxes outboxes = features.deliveries().outboxes();
+        Outboxes outboxes = deliveries.outboxes();
         runtime.gauge("hereabouts.edge.sessions", directory()::sessions);
         runtime.gauge("hereabouts.edge.connections", directory()::connections);
         runtime.sampledGauge("hereabouts.edge.in.flight", () -> outboxes.total(Outboxes.Backlog::inFlight));
         runtime.sampledGauge("hereabouts.edge.queued", () -> outboxes.total(Outboxes.Backlog::waiting));
         runtime.sampledGauge("hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
-        runtime.sampledGauge(
-                "hereabouts.edge.tracks.bytes", features.deliveries().events()::bytes);
+        runtime.sampledGauge("hereabouts.edge.tracks.bytes", deliveries.events()::bytes);
     }
 
     /** Completes with whether the client id belongs to another user, on this edge or any other. */
@@ -89,7 +94,7 @@ public final class Sessions {
     }
 
     public SessionDirectory directory() {
-        return sessions.states.directory;
+        return sessions.lifecycle.directory;
     }
 
     /**

@@ -33,7 +33,7 @@ public final class SubscriptionService {
         /** Whether anything of the client's session outlives its connection, be it only a will. */
         boolean isPersistent(String client);
 
-        /** Completes when Kafka has the client's session as it is now, or does not answer in time. */
+        /** Completes when Kafka has the client's session as it is now, however long that takes. */
         CompletableFuture<Void> store(String client);
     }
 

@@ -3,175 +3,193 @@ package io.hereabouts.bridge.will;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the wills of an edge's sessions are published (MQTT 5 §3.1.2.5, §3.1.3.2.2). If a connection ends
- * without a DISCONNECT of reason 0x00, its will is published when the Will Delay Interval is over or the session has
- * ended, whichever is first, unless the client resumes its session before that. A will is a part of its session until
- * Kafka has its publication, so it survives the edge and moves with the session. Time is an argument, milliseconds
- * since 1970. Owned by the edge's thread.
+ * without a DISCONNECT of reason 0x00, its will is due when the Will Delay Interval is over or the session has ended,
+ * unless the client resumes its session first. A will stays in the stored session until Kafka has its publication, so
+ * the will survives the edge and moves with the session.
+ *
+ * <p>Only the owner of a client id publishes its wills, and a commit confirms the ownership first. Otherwise an edge
+ * that was paused or cut off from Kafka would report a client as offline that has long been online elsewhere.
+ *
+ * <p>Times are milliseconds since 1970. Confined to the edge loop.
  */
 public final class Wills {
 
-    /** Publishes wills. */
+    /** Writes the publications of wills. */
     public interface Publisher {
-        /** Completes on the edge's thread, later, when Kafka has the publication or it is dropped. */
+        /** Completes in a later task of the edge loop, when Kafka has the publication or the will has been dropped. */
         CompletableFuture<Void> publish(ClientWill will);
     }
 
-    /** Memory that the wills of all clients may take together. */
+    /** The sessions that the wills belong to. */
+    public interface Owner {
+        /** Returns the client's last reported location, or null if there is none. */
+        @Nullable
+        ReportedLocation locationOf(String client);
+
+        /** Stores the session and then runs the task. Calls {@link Wills#suspend} first if another edge has claimed it. */
+        void whenStored(String client, Runnable task);
+
+        /** Reports that a will has been published or dropped, and is to be deleted from the stored session. */
+        void willPublished(String client);
+    }
+
+    /** The memory that the wills of all clients may take together. */
     private static final long MAX_BYTES = 64L << 20;
+
+    private enum State {
+        /** The will's connection is open. */
+        CONNECTED,
+        /** The connection is lost, and the Will Delay Interval is running. */
+        DELAYED,
+        /** A new connection is resuming the session. The will is kept in memory only, in case of a refusal. */
+        SUPERSEDED,
+        /** The will is due, and waits for the commit that confirms the ownership. */
+        CONFIRMING,
+        PUBLISHING,
+        /** Another edge has claimed the client id, and decides on the will. */
+        SUSPENDED
+    }
 
     private static final class Entry {
         final String client;
-        final ClientWill will;
-
-        /** When it is to be published; never while its connection is open. */
-        long due = Long.MAX_VALUE;
-
-        boolean publishing;
+        ClientWill will;
+        State state = State.CONNECTED;
+        long due;
 
         Entry(String client, ClientWill will) {
             this.client = client;
             this.will = will;
         }
-
-        boolean isOfLostConnection() {
-            return due != Long.MAX_VALUE;
-        }
     }
 
     private final Publisher publisher;
+    private final Owner owner;
     private final EdgeMetrics metrics;
-    private final Consumer<String> published;
     private final Map<String, List<Entry>> byClient = new HashMap<>();
-    private final Set<Entry> waiting = new LinkedHashSet<>();
+    private final Set<Entry> delayed = new LinkedHashSet<>();
     private final SharedBudget memory = new SharedBudget(MAX_BYTES);
-    private int publishing;
 
-    /** @param published is given the client of each will that Kafka has */
-    public Wills(Publisher publisher, EdgeMetrics metrics, Consumer<String> published) {
+    public Wills(Publisher publisher, Owner owner, EdgeMetrics metrics) {
         this.publisher = publisher;
+        this.owner = owner;
         this.metrics = metrics;
-        this.published = published;
     }
 
-    /** Whether there is memory for one more will of this will's user. */
+    /** Whether the will fits into its user's share of the memory for wills. */
     public boolean hasCapacity(ClientWill will) {
         return will.bytes() <= memory.available(will.user());
     }
 
-    /** A connection has resumed or begun its session: an earlier will that is not due waits for its CONNACK. */
-    public void connected(String client, @Nullable ClientWill will, long now) {
-        for (Entry before : unpublished(client)) {
-            if (before.due <= now) {
-                publish(before);
-            } else {
-                waiting.remove(before);
-            }
-        }
+    /** Publishes the client's delayed will if the delay is over, without waiting for the next {@link #tick}. */
+    public void publishIfDue(String client, long now) {
+        find(client, State.DELAYED).stream().filter(entry -> entry.due <= now).forEach(this::confirmAndPublish);
+    }
+
+    /** Registers the will of a connection that has taken its session. {@link #accepted} or {@link #refused} follows. */
+    public void connected(String client, @Nullable ClientWill will) {
+        find(client, State.DELAYED).forEach(entry -> setState(entry, State.SUPERSEDED));
         if (will != null) {
             add(client, will);
         }
     }
 
-    /** The connection is accepted; returns whether an earlier will was discarded. */
-    public boolean accepted(String client) {
-        List<Entry> earlier =
-                unpublished(client).stream().filter(Entry::isOfLostConnection).toList();
-        earlier.forEach(entry -> discard(entry, "returned"));
-        return !earlier.isEmpty();
+    /** Discards the delayed will of an earlier connection, because the client has returned in time. */
+    public void accepted(String client) {
+        find(client, State.SUPERSEDED).forEach(entry -> discard(entry, "returned"));
     }
 
-    /** The client has sent a DISCONNECT with reason 0x00. */
+    /** Discards the will of a connection that has sent a DISCONNECT with reason 0x00. */
     public void disconnected(String client) {
-        unpublished(client).forEach(entry -> discard(entry, "disconnected"));
+        find(client, State.CONNECTED).forEach(entry -> discard(entry, "disconnected"));
     }
 
-    /** The connection has ended before it was accepted: an earlier will stays. */
+    /** Discards the will of a connection that has ended before its CONNACK. An earlier delayed will counts again. */
     public void refused(String client) {
-        for (Entry entry : unpublished(client)) {
-            if (entry.isOfLostConnection()) {
-                waiting.add(entry);
-            } else {
-                discard(entry, "refused");
-            }
-        }
+        find(client, State.CONNECTED).forEach(entry -> discard(entry, "refused"));
+        find(client, State.SUPERSEDED).forEach(entry -> setState(entry, State.DELAYED));
     }
 
-    /** The connection is lost; its session lasts so many seconds more. */
+    /** Schedules the will of a connection that has just been lost. */
     public void lost(String client, long sessionExpirySeconds, long now) {
-        unpublished(client).forEach(entry -> schedule(entry, now, sessionExpirySeconds, now));
+        find(client, State.CONNECTED).forEach(entry -> schedule(entry, now, sessionExpirySeconds, now));
     }
 
-    /** Takes a will of a session that was stored, and whose connection was lost at that time. */
+    /** Schedules a will from a stored session whose connection was lost at {@code lostAt}. */
     public void restore(String client, ClientWill will, long lostAt, long sessionExpirySeconds, long now) {
         schedule(add(client, will), lostAt, sessionExpirySeconds, now);
     }
 
-    /** When the will of a connection that was lost at that time is published. */
+    /** Returns when a will is due if its connection was lost at {@code lostAt}. */
     public static long due(ClientWill will, long lostAt, long sessionExpirySeconds) {
         return lostAt + Math.min(will.delaySeconds(), sessionExpirySeconds) * 1_000;
     }
 
     private void schedule(Entry entry, long lostAt, long sessionExpirySeconds, long now) {
         entry.due = due(entry.will, lostAt, sessionExpirySeconds);
+        // A will without a delay is due even if the clock of the previous edge was ahead.
         if (entry.due <= now || entry.due == lostAt) {
-            publish(entry);
+            confirmAndPublish(entry);
         } else {
-            waiting.add(entry);
+            setState(entry, State.DELAYED);
         }
     }
 
-    /** The client's session has ended. */
+    /** Publishes the delayed will of a session that has ended. */
     public void sessionEnded(String client) {
-        unpublished(client).forEach(this::publish);
+        find(client, State.DELAYED).forEach(this::confirmAndPublish);
     }
 
-    /** The client's session is going to another edge: its delayed will is not published here. */
+    /** Publishes the client's due wills without waiting for a commit, for a successor that cannot take wills over. */
+    public void publishUnconfirmed(String client) {
+        find(client, State.CONFIRMING).forEach(this::publish);
+    }
+
+    /** Leaves the client's wills to the edge that has claimed the client id, unless they are already being written. */
     public void suspend(String client) {
-        unpublished(client).forEach(waiting::remove);
+        find(client, State.CONNECTED, State.DELAYED, State.SUPERSEDED, State.CONFIRMING)
+                .forEach(entry -> setState(entry, State.SUSPENDED));
     }
 
-    /** Another edge has the client's wills. */
+    /** Removes the client's wills, because another edge has taken them over. */
     public void forget(String client) {
-        unpublished(client).forEach(this::remove);
+        suspend(client);
+        find(client, State.SUSPENDED).forEach(this::remove);
     }
 
-    /** Publishes what is due. */
+    /** Publishes the wills whose delay is over. Takes time linear in the number of delayed wills. */
     public void tick(long now) {
-        waiting.stream().filter(entry -> entry.due <= now).toList().forEach(this::publish);
+        delayed.stream().filter(entry -> entry.due <= now).toList().forEach(this::confirmAndPublish);
     }
 
-    /** The wills that belong to the client's session. */
+    /** Returns the wills to store with the client's session. */
     public List<ClientWill> of(String client) {
         return byClient.getOrDefault(client, List.of()).stream()
+                .filter(entry -> entry.state != State.SUPERSEDED)
                 .map(entry -> entry.will)
                 .toList();
     }
 
-    /** Whether a will of the client is on its way to Kafka. */
+    /** Whether the client has a due will that Kafka has not acknowledged yet. */
     public boolean isPublishing(String client) {
-        return byClient.getOrDefault(client, List.of()).stream().anyMatch(entry -> entry.publishing);
+        return !find(client, State.CONFIRMING, State.PUBLISHING).isEmpty();
     }
 
-    /** Whether any will is on its way to Kafka. */
-    public boolean isPublishing() {
-        return publishing > 0;
-    }
-
-    private List<Entry> unpublished(String client) {
+    private List<Entry> find(String client, State... states) {
         return byClient.getOrDefault(client, List.of()).stream()
-                .filter(entry -> !entry.publishing)
+                .filter(entry -> Arrays.asList(states).contains(entry.state))
                 .toList();
     }
 
@@ -182,14 +200,31 @@ public final class Wills {
         return entry;
     }
 
+    private void setState(Entry entry, State state) {
+        entry.state = state;
+        if (state == State.DELAYED) {
+            delayed.add(entry);
+        } else {
+            delayed.remove(entry);
+        }
+    }
+
+    private void confirmAndPublish(Entry entry) {
+        // The location is copied now, because it is removed when the session ends.
+        entry.will = entry.will.at(owner.locationOf(entry.client));
+        setState(entry, State.CONFIRMING);
+        owner.whenStored(entry.client, () -> {
+            if (entry.state == State.CONFIRMING) {
+                publish(entry);
+            }
+        });
+    }
+
     private void publish(Entry entry) {
-        waiting.remove(entry);
-        entry.publishing = true;
-        publishing++;
+        setState(entry, State.PUBLISHING);
         EdgeLoop.watch(publisher.publish(entry.will).thenRun(() -> {
-            publishing--;
             remove(entry);
-            published.accept(entry.client);
+            owner.willPublished(entry.client);
         }));
     }
 
@@ -199,7 +234,6 @@ public final class Wills {
     }
 
     private void remove(Entry entry) {
-        waiting.remove(entry);
         memory.add(entry.will.user(), -entry.will.bytes());
         byClient.computeIfPresent(entry.client, (client, entries) -> {
             entries.remove(entry);

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -101,6 +102,72 @@ class HandOverSimulationTest {
         assertNothingIsLeftBehind();
     }
 
+    @ParameterizedTest
+    @MethodSource("runs")
+    void shouldPublishAWillBeforeTheNextConnackAndNeverAfterIt(int seed, Faults faults) {
+        start(seed);
+        clients.clear();
+        for (int i = 0; i < 8; i++) {
+            String id = "device " + i;
+            clients.add(new SimulatedClient(
+                    id,
+                    kafka,
+                    random,
+                    () -> SimulatedClient.request(
+                            id,
+                            chance(2),
+                            chance(2) ? 0 : 3_600,
+                            chance(4) ? null : SimulatedClient.will(id, "presence", chance(3) ? 2 : 0, random))));
+        }
+
+        for (int i = 0; i < 3 * STEPS; i++) {
+            disturbPresence(faults);
+            step();
+        }
+        settle();
+
+        Map<String, Integer> lastOffsets = new HashMap<>();
+        List<Publication> wills = kafka.publications.get(0);
+        IntStream.range(0, wills.size())
+                .forEach(offset -> lastOffsets.put(wills.get(offset).getPublicationId(), offset));
+        assertThat(lastOffsets).isNotEmpty();
+        for (SimulatedClient client : clients) {
+            for (int i = 1; i < client.connacks.size(); i++) {
+                ClientWill will = client.connacks.get(i - 1).request().will();
+                Integer offset =
+                        will == null ? null : lastOffsets.get(will.publication().getPublicationId());
+                if (offset != null || (will != null && will.delaySeconds() == 0)) {
+                    assertThat(offset)
+                            .as("offset of will %d of %s", i, client.id)
+                            .isLessThan(client.connacks.get(i).offset());
+                }
+            }
+        }
+        assertNothingIsLeftBehind();
+    }
+
+    /** Edges stay away long enough for adoptions. No edge freezes while it publishes a will: Kafka cannot fence that. */
+    private void disturbPresence(Faults faults) {
+        int index = random.nextInt(edges.size());
+        SimulatedEdge edge = edges.get(index);
+        SessionCoordinator sessions = edge.sessions;
+        if (chance(100)) {
+            (chance(2) ? clients.get(0) : chance(4) ? any(clients) : clients.get(1)).connect(edge);
+        } else if (chance(1_000)) {
+            any(clients).leave();
+        } else if (edge.dead && chance(2_000)) {
+            restart(index);
+        } else if (chance(15_000)) {
+            edge.drain();
+        } else if (faults != Faults.ORDERLY_STOPS && chance(isHandingOver(edge) ? 3_000 : 10_000)) {
+            edge.dead = true;
+        } else if (faults == Faults.CRASHES_AND_ZOMBIES
+                && chance(5_000)
+                && sessions.claims.keySet().stream().noneMatch(sessions.lifecycle.wills::isPublishing)) {
+            edge.pausedUntil = kafka.now + random.nextInt(12_000);
+        }
+    }
+
     private void start(int seed) {
         random.setSeed(seed);
         for (String edge : List.of("east", "west", "north")) {
@@ -152,7 +219,7 @@ class HandOverSimulationTest {
 
     private static boolean isHandingOver(SimulatedEdge edge) {
         return edge.sessions.claims.values().stream()
-                .anyMatch(own -> own.phase != OwnClaim.Phase.OWNED || !own.written.isSole);
+                .anyMatch(own -> !own.state().isOwned() || !own.written.state.isOwned());
     }
 
     private void restart(int index) {

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
 
@@ -33,7 +34,11 @@ final class SimulatedClient {
 
     static final long WILL_DELAY_SECONDS = 120;
 
+    /** @param offset the end of the partition that takes the wills, when the edge sent the CONNACK */
+    record Connack(ClientConnection.Request request, int offset) {}
+
     final String id;
+    final List<Connack> connacks = new ArrayList<>();
 
     /** By topic name, the ends of {@code publications} at its SUBACK. */
     final Map<String, int[]> subscribed = new LinkedHashMap<>();
@@ -53,13 +58,30 @@ final class SimulatedClient {
     private final Set<Integer> unreleased = new HashSet<>();
     private final Map<Integer, String> unacknowledged = new LinkedHashMap<>();
     private final Set<Integer> releasing = new HashSet<>();
+    private final Supplier<ClientConnection.Request> requests;
     private boolean hasSession;
     private int count;
 
     SimulatedClient(String id, SimulatedKafka kafka, Random random) {
+        this(id, kafka, random, () -> request(id, false, 3_600, will(id, "will", WILL_DELAY_SECONDS, random)));
+    }
+
+    SimulatedClient(String id, SimulatedKafka kafka, Random random, Supplier<ClientConnection.Request> requests) {
+        this.requests = requests;
         this.id = id;
         this.kafka = kafka;
         this.random = random;
+    }
+
+    static ClientConnection.Request request(String id, boolean cleanStart, long expiry, @Nullable ClientWill will) {
+        return new ClientConnection.Request(id, cleanStart, expiry, new ClientConnection.Identity(null, null), will);
+    }
+
+    static ClientWill will(String id, String topic, long delaySeconds, Random random) {
+        Publication will = TestPublications.publication(topic, id + "#" + random.nextLong(), 1, "")
+                .setPublisher(id)
+                .build();
+        return new ClientWill("entity/0", will, delaySeconds, 0);
     }
 
     boolean isOnline() {
@@ -128,15 +150,7 @@ final class SimulatedClient {
 
         Connection(SimulatedEdge edge) {
             this.edge = edge;
-            Publication will = TestPublications.publication("will", id + ++count, 1, "")
-                    .setPublisher(id)
-                    .build();
-            this.request = new Request(
-                    id,
-                    false,
-                    3_600,
-                    new Identity(null, null),
-                    new ClientWill("entity/0", will, WILL_DELAY_SECONDS, 0));
+            this.request = requests.get();
         }
 
         void close() {
@@ -170,11 +184,13 @@ final class SimulatedClient {
         @Override
         public void accept(boolean sessionPresent, ReceivedPublishes publishes) {
             inbound = publishes;
+            var connack = new Connack(request, kafka.ends()[0]);
             toClient.add(() -> {
-                assertThat(sessionPresent || !hasSession)
+                assertThat(sessionPresent || !hasSession || wanted.isEmpty())
                         .as("%s has its session at %s", id, edge.id)
                         .isTrue();
                 hasSession = true;
+                connacks.add(connack);
                 accepted = true;
                 List.copyOf(unacknowledged.keySet()).forEach(this::publish);
                 wanted.stream().filter(topic -> !subscribed.containsKey(topic)).forEach(this::subscribe);
@@ -197,7 +213,6 @@ final class SimulatedClient {
             });
         }
 
-        /** Only a SUBACK that has not given up on Kafka counts. */
         private void suback(String topic) {
             edge.sessions.writer.whenStored(Objects.requireNonNull(edge.sessions.claims.get(id)), () -> {
                 if (edge.sessions.isCurrent(id, number)) {

@@ -102,18 +102,22 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
                 List.of(),
                 new DeliveryDispatcher.Start(start, end));
         sessions = new SessionCoordinator(
-                new EdgeContext(peers, Long.toHexString(random.nextLong()), loop::add, kafka, metrics, config.timing()),
-                new Sessions.Features(
-                        table,
-                        subscriptions,
-                        dispatcher,
-                        shared,
-                        will -> write(
-                                "will",
-                                1,
-                                will.publication().getPublicationId(),
-                                will.publication().getPublisher()),
-                        List.of()),
+                peers,
+                Long.toHexString(random.nextLong()),
+                loop::add,
+                kafka,
+                metrics,
+                config.timing(),
+                table,
+                subscriptions,
+                dispatcher,
+                shared,
+                will -> write(
+                        will.publication().getTopic(),
+                        1,
+                        will.publication().getPublicationId(),
+                        will.publication().getPublisher()),
+                List.of(),
                 entries -> entries.forEach(entry -> sessionWrites.add(() -> kafka.append(entry))),
                 () -> false);
         sessions.recover();

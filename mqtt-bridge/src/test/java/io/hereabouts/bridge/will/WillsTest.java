@@ -6,16 +6,19 @@ import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.StoredAdmission;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What MQTT 5 says of wills (§3.1.2.5, §3.1.3.2.2, §3.1.4), case by case. */
-class WillsTest {
+class WillsTest implements Wills.Owner {
 
     private static final long FOREVER = 0xFFFF_FFFFL;
 
@@ -28,8 +31,40 @@ class WillsTest {
                 published.add(will);
                 return kafka;
             },
-            new EdgeMetrics(meters),
-            notified::add);
+            this,
+            new EdgeMetrics(meters));
+    private Executor commits = Runnable::run;
+
+    @Override
+    public @Nullable ReportedLocation locationOf(String client) {
+        return null;
+    }
+
+    @Override
+    public void whenStored(String client, Runnable task) {
+        commits.execute(task);
+    }
+
+    @Override
+    public void willPublished(String client) {
+        notified.add(client);
+    }
+
+    @Test
+    void shouldLeaveADueWillToAnEdgeWhoseClaimPrecedesTheCommit() {
+        List<Runnable> commit = new ArrayList<>();
+        commits = commit::add;
+        for (String client : List.of("stays", "moves")) {
+            wills.connected(client, will(client, 0));
+            wills.lost(client, 0, 0);
+        }
+
+        wills.suspend("moves");
+        commit.forEach(Runnable::run);
+
+        assertThat(published).containsExactly(will("stays", 0));
+        assertThat(wills.of("moves")).containsExactly(will("moves", 0));
+    }
 
     private static ClientWill will(String id, long delaySeconds) {
         return new ClientWill("x", ScriptedLog.publication(id, 1, 0), delaySeconds, 40L << 20);
@@ -38,7 +73,7 @@ class WillsTest {
     @Test
     void shouldPublishOnceWhenTheConnectionIsLostAndKeepTheWillUntilKafkaHasIt() {
         ClientWill will = will("w", 0);
-        wills.connected("c", will, 0);
+        wills.connected("c", will);
         wills.tick(Long.MAX_VALUE);
         assertThat(published).isEmpty();
 
@@ -53,14 +88,14 @@ class WillsTest {
         kafka.complete(null);
         assertThat(notified).containsExactly("c");
         assertThat(wills.of("c")).isEmpty();
-        assertThat(wills.isPublishing()).isFalse();
+        assertThat(wills.isPublishing("c")).isFalse();
         assertThat(wills.hasCapacity(will)).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"30, 4294967295, 31000", "30, 10, 11000", "4294967295, 4294967295, 4294967296000"})
     void shouldWaitForTheDelayButNotLongerThanTheSession(long delay, long sessionExpiry, long due) {
-        wills.connected("c", will("w", delay), 0);
+        wills.connected("c", will("w", delay));
         wills.lost("c", sessionExpiry, 1_000);
 
         wills.tick(due - 1);
@@ -71,7 +106,7 @@ class WillsTest {
 
     @Test
     void shouldPublishADelayedWillWhenTheSessionEnds() {
-        wills.connected("c", will("w", 30), 0);
+        wills.connected("c", will("w", 30));
         wills.lost("c", FOREVER, 1_000);
 
         wills.sessionEnded("c");
@@ -82,9 +117,9 @@ class WillsTest {
     @Test
     void shouldKeepADelayedWillIfTheNextConnectionIsRefused() {
         ClientWill first = will("first", 30);
-        wills.connected("c", first, 0);
+        wills.connected("c", first);
         wills.lost("c", FOREVER, 0);
-        wills.connected("c", will("second", 0), 1_000);
+        wills.connected("c", will("second", 0));
         wills.refused("c");
 
         wills.tick(30_000);
@@ -94,12 +129,12 @@ class WillsTest {
 
     @Test
     void shouldDiscardItAtADisconnectARefusalOrAReturnInTime() {
-        List.of("disconnected", "refused", "returned").forEach(client -> wills.connected(client, will(client, 30), 0));
+        List.of("disconnected", "refused", "returned").forEach(client -> wills.connected(client, will(client, 30)));
 
         wills.disconnected("disconnected");
         wills.refused("refused");
         wills.lost("returned", FOREVER, 0);
-        wills.connected("returned", null, 29_999);
+        wills.connected("returned", null);
         wills.accepted("returned");
         wills.tick(Long.MAX_VALUE);
 
@@ -114,10 +149,11 @@ class WillsTest {
 
     @Test
     void shouldPublishItIfTheClientReturnsTooLateAndKeepTheNewOneApart() {
-        wills.connected("c", will("old", 30), 0);
+        wills.connected("c", will("old", 30));
         wills.lost("c", FOREVER, 0);
 
-        wills.connected("c", will("new", 0), 30_000);
+        wills.publishIfDue("c", 30_000);
+        wills.connected("c", will("new", 0));
         kafka.complete(null);
 
         assertThat(published).containsExactly(will("old", 30));
@@ -137,7 +173,7 @@ class WillsTest {
 
     @Test
     void shouldLeaveADelayedWillToTheEdgeThatTakesTheSession() {
-        wills.connected("c", will("w", 30), 0);
+        wills.connected("c", will("w", 30));
         wills.lost("c", FOREVER, 0);
 
         wills.suspend("c");
@@ -152,7 +188,7 @@ class WillsTest {
     @Test
     void shouldLeaveMemoryToTheWillsOfOtherUsers() {
         for (int i = 0; wills.hasCapacity(willOf("greedy")); i++) {
-            wills.connected("c" + i, willOf("greedy"), 0);
+            wills.connected("c" + i, willOf("greedy"));
         }
         assertThat(wills.hasCapacity(willOf("other"))).isTrue();
         wills.disconnected("c0");

@@ -60,7 +60,7 @@ public final class OrphanedSessionCleanup {
             if (sessions.owner(client)
                     .filter(owner -> owner.edge().equals(edge.value()))
                     .isPresent()) {
-                sessions.session(client, "")
+                sessions.lastWithCursor(client, "")
                         .ifPresent(session -> wills.addAll(session.parts(SessionKey.WILL_PREFIX, Will.class)));
                 sessions.records(client).stream()
                         .flatMap(claim -> claim.keys().stream())

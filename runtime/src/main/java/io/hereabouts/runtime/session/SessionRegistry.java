@@ -4,6 +4,7 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.UploadWatermark;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -181,6 +183,28 @@ public final class SessionRegistry {
             }
         }
         return Optional.ofNullable(found);
+    }
+
+    /**
+     * Returns the last valid claim that has a cursor, even if a Clean Start follows. That claim holds the client's wills.
+     *
+     * @param before as for {@link #session}
+     */
+    public Optional<StoredClaim> lastWithCursor(String client, String before) {
+        return claims(client).stream()
+                .takeWhile(claim -> !claim.id().equals(before))
+                .filter(StoredClaim::hasCursor)
+                .reduce((earlier, later) -> later);
+    }
+
+    /**
+     * Returns when the connection of a stored session ended, in milliseconds since 1970. A connection that was still
+     * open counts as lost at the last checkpoint of its edge.
+     */
+    public long disconnectedAt(StoredClaim stored, SessionCursor cursor, long now) {
+        Checkpoint last = checkpoints.get(stored.edge());
+        return Objects.requireNonNullElse(
+                cursor.getDisconnectedAt(), last == null ? now : Math.min(now, last.appendedAt()));
     }
 
     /** The last checkpoint of each edge, by its id; a view. */

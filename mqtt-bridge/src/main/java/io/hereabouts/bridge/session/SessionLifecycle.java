@@ -7,8 +7,11 @@ import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.session.SessionState.Transition;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -18,6 +21,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.ReceivedPublish;
+import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredEvents;
@@ -28,8 +32,10 @@ import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -40,36 +46,46 @@ import org.slf4j.LoggerFactory;
  * Begins, restores and ends the sessions under this edge's claims, in all features that keep something of them. Has no
  * I/O. Owned by the edge's thread.
  */
-final class SessionStates {
+final class SessionLifecycle {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SessionStates.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SessionLifecycle.class);
 
     final Wills wills;
     final HeldInterests held;
     final SessionDirectory directory = new SessionDirectory();
 
-    private final EdgeContext edge;
+    private final Peers peers;
+    private final Executor loop;
+    private final InstantSource clock;
+    private final EdgeMetrics metrics;
     private final SessionTable table;
     private final Subscriptions subscriptions;
     private final DeliveryDispatcher deliveries;
     private final List<SessionListener> listeners;
     private final SessionWriter writer;
 
-    SessionStates(EdgeContext edge, Sessions.Features features, Wills wills, SessionWriter writer) {
-        this.edge = edge;
-        this.table = features.table();
-        this.subscriptions = features.subscriptions();
-        this.deliveries = features.deliveries();
-        this.listeners = features.listeners();
+    SessionLifecycle(
+            Peers peers,
+            Executor loop,
+            InstantSource clock,
+            EdgeMetrics metrics,
+            SessionTable table,
+            Subscriptions subscriptions,
+            DeliveryDispatcher deliveries,
+            List<SessionListener> listeners,
+            Wills wills,
+            SessionWriter writer) {
+        this.peers = peers;
+        this.loop = loop;
+        this.clock = clock;
+        this.metrics = metrics;
+        this.table = table;
+        this.subscriptions = subscriptions;
+        this.deliveries = deliveries;
+        this.listeners = listeners;
         this.wills = wills;
         this.writer = writer;
-        this.held = new HeldInterests(edge, subscriptions);
-    }
-
-    /** Begins a new session. */
-    Session begin(OwnClaim own, ClientConnection.Identity identity) {
-        identify(own, identity.admission());
-        return open(own, deliveries.open(own.client), List.of(), identity.aclDigest());
+        this.held = new HeldInterests(peers, clock, subscriptions);
     }
 
     /** The user stays the same until the session is removed, because shared budgets are charged to it. */
@@ -79,7 +95,7 @@ final class SessionStates {
     }
 
     private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received, String aclDigest) {
-        Executor whenStored = task -> edge.loop().execute(() -> writer.whenStored(own, task));
+        Executor whenStored = task -> loop.execute(() -> writer.whenStored(own, task));
         Session session = new Session(outbox, new ReceivedPublishes(received, whenStored), aclDigest);
         own.session = session;
         directory.opened(own.client, own.claim.getUser());
@@ -93,8 +109,8 @@ final class SessionStates {
      */
     void restore(OwnClaim own, StoredClaim stored, boolean resumable) {
         SessionCursor cursor = stored.cursor();
-        long now = edge.now();
-        long disconnectedAt = edge.disconnectedAt(stored, cursor);
+        long now = clock.millis();
+        long disconnectedAt = peers.registry().disconnectedAt(stored, cursor, now);
         Outbox outbox = decode(stored, cursor.getQueue());
         boolean resumes =
                 resumable && outbox != null && !Session.isExpired(disconnectedAt, cursor.getExpiryInterval(), now);
@@ -111,8 +127,7 @@ final class SessionStates {
             Session session = open(own, outbox, cursor.getReceived(), cursor.getAclDigest());
             session.expirySeconds = cursor.getExpiryInterval();
             session.disconnectedAt = disconnectedAt;
-            session.restored = true;
-            session.movedHere = !stored.id().equals(own.id);
+            own.apply(Transition.RESTORE);
             restoreSubscriptions(stored, now);
             Optional.ofNullable(cursor.getEvents()).ifPresent(events -> restoreEvents(stored, events));
             deliveries.resume(outbox);
@@ -163,44 +178,48 @@ final class SessionStates {
         }
         Map<Long, byte[]> pages = stored.pages(SessionKey.PAGE_PREFIX, queue.getFirstPage(), queue.getPages());
         try {
-            LogPosition acknowledged = edge.peers()
-                    .checkpoint(stored.edge())
+            LogPosition acknowledged = peers.checkpoint(stored.edge())
                     .map(last -> LogPosition.acknowledged(EdgeId.of(stored.edge()), last))
                     .orElse(null);
             return deliveries.decode(stored.client(), new StoredOutbox(queue, pages), acknowledged);
         } catch (UndecodableException | IllegalArgumentException e) {
             LOG.warn("Ending the session of client {}, which cannot be read: {}", stored.client(), e.getMessage());
-            edge.metrics().dropped(DropReason.SESSION_ENDED, 1);
+            metrics.dropped(DropReason.SESSION_ENDED, 1);
             return null;
         }
     }
 
     /** A connection takes the session; its CONNACK follows with {@link #online}. */
-    void attach(OwnClaim own, Session session, ClientConnection connection) {
+    void attach(OwnClaim own, ClientConnection connection) {
         ClientConnection.Request request = connection.request();
+        ClientConnection.Identity identity = request.identity();
+        own.claim = SessionClaim.newBuilder(own.claim).setUser(identity.user()).build();
+        Session session = own.session;
+        own.apply(session == null ? Transition.BEGIN : Transition.RESUME);
+        if (session == null) {
+            identify(own, identity.admission());
+            session = open(own, deliveries.open(own.client), List.of(), identity.aclDigest());
+        }
         session.connection = connection;
-        table.setAdmission(own.client, request.identity().admission());
+        table.setAdmission(own.client, identity.admission());
         session.expirySeconds = request.expirySeconds();
         session.received.persistent(session.isPersistent());
-        wills.connected(own.client, request.will(), edge.now());
+        wills.connected(own.client, request.will());
         writer.changed(own);
     }
 
     /** Sends the CONNACK, and then what waits. */
-    void online(OwnClaim own, Session session, ClientConnection connection, boolean sessionPresent) {
-        boolean restored = session.restored;
-        session.online = true;
-        session.restored = false;
-        session.movedHere = false;
-        if (wills.accepted(own.client)) {
-            writer.changed(own);
-        }
+    void accept(OwnClaim own, ClientConnection connection) {
+        Session session = Objects.requireNonNull(own.session);
+        boolean sessionPresent = own.state() != SessionState.BEGINNING;
+        own.apply(Transition.ACCEPT);
+        wills.accepted(own.client);
         table.connect(own.client, connection.number());
         directory.connected(own.client, connection.remote(), sessionPresent);
         connection.accept(sessionPresent, session.received);
         session.outbox.connected(
-                connection, session.isPersistent() ? task -> writer.whenStored(own, task) : null, edge.now());
-        listeners.forEach(listener -> listener.connected(own.client, restored));
+                connection, session.isPersistent() ? task -> writer.whenStored(own, task) : null, clock.millis());
+        listeners.forEach(listener -> listener.connected(own.client));
     }
 
     /**
@@ -209,17 +228,16 @@ final class SessionStates {
      * @param normal whether by a DISCONNECT with reason 0x00
      */
     void detach(OwnClaim own, Session session, boolean normal, long expirySeconds) {
-        if (!session.online) {
+        if (own.state() != SessionState.ONLINE) {
             wills.refused(own.client);
         } else if (normal) {
             wills.disconnected(own.client);
         } else {
-            wills.lost(own.client, expirySeconds, edge.now());
+            wills.lost(own.client, expirySeconds, clock.millis());
         }
-        own.written.connectWaiter = null;
+        own.apply(Transition.DISCONNECT);
         session.connection = null;
-        session.online = false;
-        session.disconnectedAt = edge.now();
+        session.disconnectedAt = clock.millis();
         session.expirySeconds = expirySeconds;
         table.disconnect(own.client);
         directory.disconnected(own.client, normal);
@@ -236,7 +254,10 @@ final class SessionStates {
     void end(OwnClaim own) {
         Session session = own.session;
         if (session != null) {
-            own.written.ended = true;
+            // A session can be aborted during its release. The release then goes on without the session.
+            if (own.state() != SessionState.RELEASING) {
+                own.apply(Transition.END);
+            }
             wills.sessionEnded(own.client);
             // subscriptions first, so that what a member of a group leaves goes to another member
             remove(own);
@@ -265,7 +286,7 @@ final class SessionStates {
         own.session = null;
         directory.removed(own.client);
         subscriptions.removeClient(own.client);
-        table.locations().put(own.client, null, edge.now());
+        table.locations().put(own.client, null, clock.millis());
         listeners.forEach(listener -> listener.removed(own.client));
         table.setUser(own.client, null);
         table.setAdmission(own.client, null);

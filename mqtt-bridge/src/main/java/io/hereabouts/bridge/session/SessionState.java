@@ -1,0 +1,70 @@
+package io.hereabouts.bridge.session;
+
+import java.util.List;
+
+/**
+ * The state of one client id at one edge, from the edge's claim until the edge gives the client id up. The state
+ * changes only by a {@link Transition}. See docs/design/sessions.md for the diagram.
+ */
+enum SessionState {
+    /** The edge has not yet read its claim back from Kafka. */
+    CLAIMING,
+    /** The claim is valid. The edge waits for the previous owner's last cursor. */
+    ACQUIRING,
+    /** The edge owns the client id, but has no session for it. A will may still have to be published. */
+    EMPTY,
+    /** The session has no connection. */
+    OFFLINE,
+    /** A connection has begun a new session, and waits until the session is stored. */
+    BEGINNING,
+    /** A connection has taken an existing session, and waits until the session is stored. */
+    RESUMING,
+    /** The resumed session is stored. The connection waits for the session's interests to become active. */
+    ACTIVATING,
+    /** The connection has received its CONNACK. */
+    ONLINE,
+    /** A later claim has won. The edge waits until Kafka has acknowledged the writes that are in flight. */
+    RELEASING,
+    /** The claim was never valid: the client id is another user's, or an adoption came too late. */
+    VOID,
+    /** The edge has released or deleted the claim. */
+    GONE;
+
+    /** A permitted change of state. Each constant lists its target, and then the states that it can start from. */
+    enum Transition {
+        CONFIRM(ACQUIRING, CLAIMING),
+        REJECT(VOID, CLAIMING),
+        RECOVER(EMPTY, CLAIMING),
+        ACQUIRE(EMPTY, ACQUIRING),
+        RESTORE(OFFLINE, EMPTY),
+        BEGIN(BEGINNING, EMPTY),
+        RESUME(RESUMING, OFFLINE),
+        ACTIVATE(ACTIVATING, RESUMING),
+        ACCEPT(ONLINE, BEGINNING, ACTIVATING),
+        DISCONNECT(OFFLINE, BEGINNING, RESUMING, ACTIVATING, ONLINE),
+        END(EMPTY, OFFLINE),
+        LOSE(RELEASING, ACQUIRING, EMPTY, OFFLINE),
+        RELEASE(GONE, RELEASING),
+        DROP(GONE, CLAIMING, EMPTY);
+
+        final SessionState target;
+
+        @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+        final List<SessionState> sources;
+
+        Transition(SessionState target, SessionState... sources) {
+            this.target = target;
+            this.sources = List.of(sources);
+        }
+    }
+
+    /** Whether the edge has acquired the client id, and knows of no later claim. */
+    boolean isOwned() {
+        return this != CLAIMING && this != ACQUIRING && this != RELEASING && !isFinal();
+    }
+
+    /** Whether the edge writes nothing more under the claim. */
+    boolean isFinal() {
+        return this == VOID || this == GONE;
+    }
+}
